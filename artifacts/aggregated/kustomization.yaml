@@ -12,3 +12,5 @@ resources:
 - deployment.yaml
 - poddisruptionbudget.yaml
 - networkpolicy.yaml
+components:
+- ../components/priority-levels

@@ -17,6 +17,7 @@ spec:
     helm:
       valuesObject:
         image: {repository: pinnace, tag: dev}
+        # If the project may not manage FlowSchemas and PriorityLevelConfigurations, add priorityLevels: {enabled: false}.
   destination:
     server: https://kubernetes.default.svc
     namespace: pinnace-system

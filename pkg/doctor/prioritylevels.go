@@ -50,13 +50,14 @@ func priorityLevels(ctx context.Context, insp *inspection) ([]Finding, error) {
 	slices.Sort(files)
 	finding := Finding{
 		Status: Warning,
-		Message: fmt.Sprintf("service account %s has no priority level of its own for %s, so a burst of requests can stall Pinnace and other service accounts",
+		Message: fmt.Sprintf("service account %s has no priority level of its own for %s, so a burst of requests can fail, and stall other service accounts",
 			insp.account, joinNames(resources)),
-		Remedy:  "upgrade the Helm release with priorityLevels.enabled=true, or without Helm, apply the manifests",
+		Remedy:  "upgrade the Helm release with priorityLevels.enabled=true, or have an administrator apply the levels",
 		Command: "kubectl apply " + strings.Join(files, " "),
 	}
 	if insp.account != "pinnace-system:pinnace" {
-		finding.Remedy, finding.Command = "upgrade the Helm release with priorityLevels.enabled=true, or adapt and apply artifacts/components/priority-levels", ""
+		finding.Remedy += " of artifacts/components/priority-levels, adapted to that account"
+		finding.Command = ""
 	}
 	return []Finding{finding}, nil
 }

@@ -36,10 +36,10 @@ defaultSigner: auto
 daemonSetNamespaces: []
 # Lets the copies keep the labels app.kubernetes.io/instance and managed-by. Do not set this if a deployment tool prunes by them.
 daemonSetRecommendedLabels: false
-# Recommended in aggregated mode: reserves a part of kube-apiserver's capacity for the requests that Pinnace needs to serve yours.
-# The installer then needs permission for FlowSchemas and PriorityLevelConfigurations. See docs/operations/aggregated.md#priority-levels.
+# In aggregated mode, reserves a part of kube-apiserver's capacity for the requests that Pinnace needs to serve yours. Turn it off only if you
+# may not manage FlowSchemas and PriorityLevelConfigurations. See docs/operations/aggregated.md#priority-levels.
 priorityLevels:
-  enabled: false
+  enabled: true
 # The parameters that Pinnace may read for admission policies that match its resources. "pinnace doctor" prints the missing entries.
 # Each is {apiGroup, resource, namespace, name}, such as {resource: configmaps, namespace: policies, name: limits}.
 # For aggregated mode. See docs/operations/helm-advanced.md#admission-policies-with-parameters.

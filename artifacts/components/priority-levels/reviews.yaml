@@ -8,6 +8,8 @@ metadata:
   name: pinnace-reviews
   labels:
     app.kubernetes.io/name: pinnace
+  annotations:
+    argocd.argoproj.io/sync-wave: "-1"
 spec:
   type: Limited
   limited:

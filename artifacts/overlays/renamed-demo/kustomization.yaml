@@ -10,3 +10,9 @@ components:
 - ../../components/signers
 - ../../components/pod-signers
 - ../../components/daemonsets
+# Creates each priority level before its FlowSchema. An overlay that is based on this one must repeat these options.
+sortOptions:
+  order: legacy
+  legacySortOptions:
+    orderFirst: [Namespace, PriorityLevelConfiguration]
+    orderLast: [StatefulSet, Deployment]

@@ -15,3 +15,12 @@ configMapGenerator:
   literals:
   - servers=https://etcd.example:2379
   - prefix=/pinnace
+  options:
+    labels:
+      app.kubernetes.io/name: pinnace
+# Creates each priority level before its FlowSchema. An overlay that is based on this one must repeat these options.
+sortOptions:
+  order: legacy
+  legacySortOptions:
+    orderFirst: [Namespace, PriorityLevelConfiguration]
+    orderLast: [StatefulSet, Deployment]

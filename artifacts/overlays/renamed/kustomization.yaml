@@ -9,3 +9,9 @@ resources:
 components:
 - ../../components/renamed
 - ../../components/etcd
+# Creates each priority level before its FlowSchema. An overlay that is based on this one must repeat these options.
+sortOptions:
+  order: legacy
+  legacySortOptions:
+    orderFirst: [Namespace, PriorityLevelConfiguration]
+    orderLast: [StatefulSet, Deployment]

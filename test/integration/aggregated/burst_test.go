@@ -45,6 +45,7 @@ func expectBurstToSucceed(t *testing.T, client rest.Interface, namespace string)
 
 // testPriorityLevels checks the level of each request that Pinnace can send while a client's request holds a seat.
 func (c *busyCluster) testPriorityLevels(t *testing.T) {
+	c.awaitCommand(t, "doctor", 0, "ok", "flow-control")
 	pinnace, err := c.cluster.ServiceAccountToken(t.Context(), releaseNamespace, "pinnace")
 	require.NoError(t, err)
 	const reviews = "pinnace-reviews"

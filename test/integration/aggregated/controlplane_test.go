@@ -26,7 +26,7 @@ var (
 	availabilityPage = flag.String("availability-page", "", "write the failure rates of TestBusyControlPlane to this Markdown file")
 )
 
-// TestBusyControlPlane follows one Helm release with priority levels, in a cluster with default flow control.
+// TestBusyControlPlane follows one Helm release with its default priority levels, in a cluster with default flow control.
 func TestBusyControlPlane(t *testing.T) {
 	t.Parallel()
 	c := startBusyCluster(t, 1)
@@ -34,7 +34,7 @@ func TestBusyControlPlane(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
-		{"install", c.installWithPriorityLevels},
+		{"install", c.installForBursts},
 		{"priority levels", c.testPriorityLevels},
 		{"burst in a full level", c.testBurstInFullLevel},
 		{"burst behind a slow webhook", c.testBurstBehindSlowWebhook},
@@ -46,16 +46,13 @@ func TestBusyControlPlane(t *testing.T) {
 	}
 }
 
-func (c *busyCluster) installWithPriorityLevels(t *testing.T) {
+func (c *busyCluster) installForBursts(t *testing.T) {
 	for _, namespace := range []string{"agents", "bursts", "slow", "unlisted", "native", "clients"} {
 		mustSend(t, c.config, creation(namespaces, "{metadata: {name: "+namespace+"}}"))
 	}
 	c.objects.kubectl(t, "", "create", "clusterrolebinding", "clients", "--clusterrole=cluster-admin", "--group=system:serviceaccounts:clients")
 	c.install(t, "--set=daemonSetNamespaces={agents,bursts,slow}",
 		`--set-json=policyParameters=[{"resource": "configmaps", "namespace": "agents", "name": "limits"}]`)
-	c.awaitCommand(t, "doctor", 0, "warning", "flow-control", "daemonsets and subjectaccessreviews")
-	c.upgrade(t, "--set=priorityLevels.enabled=true")
-	c.awaitCommand(t, "doctor", 0, "ok", "flow-control")
 	c.wantServing(t, "installed")
 	// doctor needs this date if admission has delayed the objects.
 	authorities := mustSend(t, c.config, call{path: "/apis/" + pkiGroup + "/v1alpha1/certificateauthorities"})

@@ -134,18 +134,18 @@ func TestChartMatchesOverlays(t *testing.T) {
 	}
 	const external = "--set=etcd.external.servers={https://etcd.example:2379}"
 	values := map[string][]string{
-		"renamed":                nil,
-		"renamed-demo":           {demoValues},
-		"renamed-external-etcd":  {external},
-		"takeover":               {"--set=mode=takeover"},
-		"takeover-external-etcd": {"--set=mode=takeover", external},
-		"standalone":             {"--namespace=pinnace-standalone", "--set=mode=standalone"},
-		"standalone-nodeport":    {"--namespace=pinnace-standalone", "--set=mode=standalone,service.type=NodePort,service.nodePort=30743"},
-		"crl":                    {"--set=crl.enabled=true"},
-		"standalone-crl":         {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
-		"monitored":              {"--set=serviceMonitor.enabled=true"},
-		"priority-levels":        {demoValues, "--set=priorityLevels.enabled=true"},
-		"signers":                {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
+		"renamed":                 nil,
+		"renamed-demo":            {demoValues},
+		"renamed-external-etcd":   {external},
+		"takeover":                {"--set=mode=takeover"},
+		"takeover-external-etcd":  {"--set=mode=takeover", external},
+		"standalone":              {"--namespace=pinnace-standalone", "--set=mode=standalone"},
+		"standalone-nodeport":     {"--namespace=pinnace-standalone", "--set=mode=standalone,service.type=NodePort,service.nodePort=30743"},
+		"crl":                     {"--set=crl.enabled=true"},
+		"standalone-crl":          {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
+		"monitored":               {"--set=serviceMonitor.enabled=true"},
+		"without-priority-levels": {demoValues, "--set=priorityLevels.enabled=false"},
+		"signers":                 {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
 		"native-signers": {
 			"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices","nativeRequests":true}]}`,
 		},
@@ -153,7 +153,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 	dirs, err := filepath.Glob(artifacts + "/overlays/*")
 	require.NoError(t, err)
 	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/native-signers", "testdata/crl", "testdata/standalone-crl",
-		"testdata/priority-levels")
+		"testdata/without-priority-levels")
 	if len(dirs) != len(values) {
 		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
 	}
@@ -165,6 +165,11 @@ func TestChartMatchesOverlays(t *testing.T) {
 			require.NoError(t, err)
 			want := normalize(t, overlay)
 			inlineEtcdSettings(t, want)
+			if !bytes.Contains(overlay, []byte("--daemonset-namespaces")) {
+				// An overlay has both levels, so that a copy of the daemonsets component needs none of its own.
+				delete(want, "FlowSchema//pinnace-projection")
+				delete(want, "PriorityLevelConfiguration//pinnace-projection")
+			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("objects differ (-kustomize +helm):\n%s", diff)
 			}
@@ -184,7 +189,6 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"signersConfig.podSigners[0].dnsNames={web.a.svc}":   "dnsNames",
 		"mode=takeover,daemonSetNamespaces={demo}":           "requires mode=renamed",
 		"mode=standalone,serviceMonitor.enabled=true":        "requires aggregated mode",
-		"mode=standalone,priorityLevels.enabled=true":        "requires aggregated mode",
 		"signersConfig.signers[0].signerName=a.example/b":    "must be one of signersConfig.authorities",
 		"mode=standalone,defaultSigner=false":                "requires aggregated mode",
 		"crl.enabled=true,crl.nodePort=30080":                "crl.nodePort requires",

@@ -119,6 +119,10 @@ func objects(t *testing.T, manifests []byte) []unstructured.Unstructured {
 			return out
 		case err != nil:
 			t.Fatal(err)
+		case object.IsList():
+			list, err := object.ToList()
+			require.NoError(t, err)
+			out = append(out, list.Items...)
 		case len(object.Object) > 0:
 			out = append(out, object)
 		}

@@ -206,7 +206,8 @@ func TestInstallerNeedsOnlyTheKindsOfTheChart(t *testing.T) {
 	c := startTestCluster(t, 1)
 	const kinds = " --verb=* --resource=secrets,services,statefulsets,networkpolicies"
 	const aggregatedKinds = kinds + ",configmaps,serviceaccounts,deployments,poddisruptionbudgets,apiservices," +
-		"roles,rolebindings,clusterroles,clusterrolebindings,validatingadmissionpolicies,validatingadmissionpolicybindings"
+		"roles,rolebindings,clusterroles,clusterrolebindings,validatingadmissionpolicies,validatingadmissionpolicybindings," +
+		"flowschemas,prioritylevelconfigurations"
 	c.run(t, "kubectl create namespace agents")
 	c.run(t, "kubectl create role installer"+kinds)
 	c.run(t, "kubectl create rolebinding installer --role=installer --user=confined")

@@ -16,9 +16,6 @@
 {{- if and .Values.serviceMonitor.enabled (eq .Values.mode "standalone") }}
 {{- fail "serviceMonitor.enabled requires aggregated mode: a standalone server does not accept the cluster's tokens" }}
 {{- end }}
-{{- if and (.Values.priorityLevels).enabled (eq .Values.mode "standalone") }}
-{{- fail "priorityLevels.enabled requires aggregated mode: a standalone server sends no requests to the cluster" }}
-{{- end }}
 {{- if and (or .Values.servingCertificateSecret (.Values.apiService).annotations) (eq .Values.mode "standalone") }}
 {{- fail "servingCertificateSecret and apiService.annotations require aggregated mode" }}
 {{- end }}
