@@ -65,6 +65,7 @@ func installWithArgoCD(serverSide bool) func(*shell) {
 		})
 		sh.retry(`pinnace certificate request "web-$RANDOM" --dns=web.example.test --approve`)
 		doctor(sh)
+		wantPriorityLevels(sh)
 	}
 }
 
@@ -73,5 +74,6 @@ func removeApplication(sh *shell) {
 	sh.run(`kubectl delete` + application + `
 		kubectl delete apiservices,clusterroles,clusterrolebindings,roles,rolebindings,validatingadmissionpolicies,validatingadmissionpolicybindings \
 			-A -l app.kubernetes.io/name=pinnace
+		kubectl delete flowschemas,prioritylevelconfigurations -l app.kubernetes.io/name=pinnace
 		kubectl delete namespace pinnace-system`)
 }

@@ -92,15 +92,11 @@ func signAutomatically(sh *shell, group string) {
 	verifyIssued(sh, `kubectl get certificatesigningrequests.`+group, name, devicesCA(sh))
 }
 
-// cleanUpCSRs shortens the retention period and checks that Pinnace deletes issued CSRs without being restarted.
+// cleanUpCSRs shortens the retention period and checks that Pinnace deletes issued CSRs.
 func cleanUpCSRs(sh *shell) {
 	sh.run(`kubectl get ` + renamedCSRs + ` -o name | grep .`)
-	sh.preserves(`kubectl get `+serverPods+uids, func() {
-		sh.run(sh.docs(helmPage, "Upgrade", 1) + ` --set=signersConfig.retention.issued=1m`)
-		// Annotating a pod makes the kubelet refresh its ConfigMap volumes immediately.
-		sh.run(`kubectl annotate --overwrite ` + serverPods + ` example.com/refresh=$RANDOM`)
-		sh.eventually(`kubectl get `+renamedCSRs+` -o name`, "")
-	})
+	rollOut(sh, sh.docs(helmPage, "Upgrade", 1)+` --set=signersConfig.retention.issued=1m`)
+	sh.eventually(`kubectl get `+renamedCSRs+` -o name`, "")
 }
 
 func runGreeter(sh *shell) {

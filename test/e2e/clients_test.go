@@ -58,9 +58,7 @@ func revokeNative(sh *shell) {
 }
 
 func addClientSigners(sh *shell) {
-	sh.run(`kubectl apply -f testdata/clients-rbac.yaml; ` + sh.docs(helmPage, "Upgrade", 1) + ` --values=testdata/clients.yaml`)
-	// Annotating a pod makes the kubelet refresh its ConfigMap volumes immediately.
-	sh.run(`kubectl annotate --overwrite ` + serverPods + ` example.com/refresh=$RANDOM`)
+	rollOut(sh, `kubectl apply -f testdata/clients-rbac.yaml; `+sh.docs(helmPage, "Upgrade", 1)+` --values=testdata/clients.yaml`)
 	sh.retry(`kubectl get clustertrustbundles --field-selector=spec.signerName=` + workloadsSigner + ` -o 'jsonpath={..trustBundle}' | grep . > workloads.crt`)
 }
 

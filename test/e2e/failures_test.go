@@ -7,8 +7,9 @@ const (
 	sleeper      = ` daemonsets.apps.pinnace.dev/sleeper -n demo `
 	allPodsReady = `kubectl wait -n pinnace-system --for=condition=Ready pods --all; ` + etcdReady
 	// The tag is not on the nodes, and the policy keeps them from asking a registry.
-	wrongImage = `image.tag=missing,image.pullPolicy=Never`
-	wrongFlag  = `extraArgs={--no-such-flag}`
+	wrongImage   = `--set=image.tag=missing,image.pullPolicy=Never`
+	wrongFlag    = `--set='extraArgs={--no-such-flag}'`
+	wrongSigners = `--values=testdata/invalid-signers.yaml`
 )
 
 func failureSteps() []step {
@@ -106,8 +107,8 @@ func replaceLostNode(sh *shell) {
 func rollBackFailedUpgrades(sh *shell, namespace string, check func(*shell)) {
 	release := ` pinnace -n ` + namespace + ` `
 	waiting := `kubectl get pods -o 'jsonpath={..state.waiting.reason} {..containerStatuses[*].state.terminated.reason}' -n ` + namespace
-	for _, values := range []string{wrongImage, wrongFlag} {
-		sh.run(`helm upgrade` + release + chartPath + ` --reset-then-reuse-values --set='` + values + `'`)
+	for _, values := range []string{wrongImage, wrongFlag, wrongSigners} {
+		sh.run(`helm upgrade` + release + chartPath + ` --reset-then-reuse-values ` + values)
 		sh.retry(waiting + ` | grep -E 'Err|BackOff'`)
 		sh.run(`helm rollback` + release + `--wait`)
 		sh.eventually(waiting, "")

@@ -62,6 +62,15 @@ func rollBackChart(sh *shell) {
 	sh.preserves(keysAndData, func() { rollOut(sh, `helm rollback pinnace -n pinnace-system --wait`) })
 }
 
+// refuseInvalidSigners checks that Helm fails and rolls back, while the old replicas serve.
+func refuseInvalidSigners(sh *shell) {
+	replicas := `kubectl get` + serverPods + `-o 'jsonpath={.items[*].metadata.uid} {..restartCount}'`
+	before := sh.run(replicas)
+	sh.expectError(sh.docs(helmPage, "Upgrade", 1)+` --rollback-on-failure --timeout=45s `+wrongSigners, "rolled back")
+	sh.eventually(replicas, before)
+	signRenamed(sh)
+}
+
 func stopChart(sh *shell) {
 	sh.run(sh.docs(helmPage, "Uninstall", 1))
 	sh.eventually(`kubectl get pods -n pinnace-system -o name`, "")

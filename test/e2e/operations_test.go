@@ -13,6 +13,8 @@ const (
 
 func doctor(sh *shell) { sh.Log(sh.retry(`pinnace doctor`)) }
 
+func wantPriorityLevels(sh *shell) { sh.retry(`pinnace doctor | grep 'ok  *flow-control'`) }
+
 func createOlderHost(sh *shell) {
 	sh.run(`kind create cluster --config=testdata/older-host.yaml; kind load docker-image pinnace:dev`)
 	sh.expectError(`kubectl get --raw /apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicies`, "NotFound")
@@ -55,13 +57,22 @@ func restartRenamed(sh *shell) {
 	callGreeters(sh)
 }
 
-func uninstallStandalone(sh *shell) {
-	sh.run(`kubectl delete -k artifacts/overlays/standalone-nodeport`)
+// deleteOverlay follows the manual, and checks that the namespace's volumes and Secrets stay until the namespace is deleted.
+func deleteOverlay(sh *shell, overlay, namespace string) {
+	local := strings.NewReplacer("overlays/renamed", "overlays/"+overlay, "pinnace-system", namespace)
+	sh.expectError(`kubectl delete --dry-run=server namespace `+namespace, "CA keys and volumes")
+	sh.preserves(`kubectl get secrets,persistentvolumeclaims -n `+namespace+uids, func() {
+		sh.run(local.Replace(sh.docs(aggregatedPage, "Uninstall", 1)))
+		sh.eventually(`kubectl get pods -o name -n `+namespace, "")
+	})
+	sh.run(local.Replace(sh.docs(aggregatedPage, "Uninstall", 2)))
 }
+
+func uninstallStandalone(sh *shell) { deleteOverlay(sh, "standalone-nodeport", "pinnace-standalone") }
 
 func uninstallOverlay(overlay string) func(*shell) {
 	return func(sh *shell) {
-		sh.run(strings.ReplaceAll(sh.docs(aggregatedPage, "Uninstall", 1), "overlays/renamed", "overlays/"+overlay))
+		deleteOverlay(sh, overlay, "pinnace-system")
 		checkUninstalled(sh)
 	}
 }

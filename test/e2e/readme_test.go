@@ -31,6 +31,7 @@ func followQuickStart(sh *shell) {
 	sh.expect(`kubectl get certificatesigningrequests.certificates.pinnace.dev/ada -o 'jsonpath={.status.certificate}' |
 		openssl base64 -d -A > ada.crt; openssl x509 -in ada.crt -noout -subject -nameopt RFC2253`, "subject=CN=ada")
 	sh.expect(`kubectl get pods -n demo -l app=sleeper -o 'jsonpath={.items[*].status.phase}'`, "Running Running Running")
+	wantPriorityLevels(sh)
 	// Namespace deletion is what an unready Pinnace would block.
 	sh.run(`kubectl delete namespace demo`)
 	stopChart(sh)

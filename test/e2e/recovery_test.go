@@ -31,6 +31,7 @@ func recoverySteps() []step {
 		{"scheduled-backup", backUpBySchedule},
 		{"restore-in-place", restoreInPlace},
 		{"lost-volumes", restoreAfterVolumeLoss},
+		{"documented-recovery", recoverAsDocumented},
 		{"delete-namespace", restoreAfterNamespaceDeletion},
 		{"update-daemonset", updateRestoredAgent},
 		{"doctor", doctor},
@@ -80,14 +81,39 @@ func restoreInPlace(sh *shell) {
 	checkRestoredCertificates(sh)
 }
 
+// installWithReplicas installs as someone does who has not noticed the loss.
+func installWithReplicas(sh *shell) {
+	sh.run(strings.Replace(sh.docs(backupPage, namespaceHeading, 2), " --set=replicas=0", "", 1))
+}
+
+func deleteNamespace(sh *shell) {
+	sh.run(`kubectl delete namespace pinnace-system --wait=false`)
+	sh.eventually(`kubectl get namespace pinnace-system -o 'jsonpath={.status.conditions[?(@.type=="NamespaceDeletionDiscoveryFailure")].status}'`, "True")
+	sh.run(sh.docs(backupPage, namespaceHeading, 1))
+}
+
+// recoverAsDocumented restores a scheduled backup before any replica runs. Its volume is a directory of the node, which needs no claim.
+func recoverAsDocumented(sh *shell) {
+	sh.preserves(projectedPods+`; `+podRoots, func() {
+		deleteNamespace(sh)
+		sh.run(sh.docs(backupPage, namespaceHeading, 2))
+		names := scheduledBackups(sh)
+		sh.run(`rm pinnace.tar.gz; NAME=` + names[len(names)-1] + `; ` + sh.docs(backupPage, namespaceHeading, 4))
+		sh.run(sh.docs(backupPage, namespaceHeading, 5))
+		sh.run(sh.docs(helmPage, "Upgrade", 1))
+	})
+	sh.expect(`kubectl get deployment/pinnace -n pinnace-system -o 'jsonpath={.status.readyReplicas}'`, "2")
+	sh.eventually(verifyWithCRL("kept"), "kept.crt: OK")
+	checkRestoredCertificates(sh)
+}
+
 // restoreAfterVolumeLoss starts from what a restore of the cluster's objects leaves: the Secrets, and an empty etcd.
 func restoreAfterVolumeLoss(sh *shell) {
 	stopChart(sh)
 	sh.run(`kubectl delete pvc -n pinnace-system --all`)
-	install, restore, _ := strings.Cut(sh.docs(backupPage, namespaceHeading, 2), "\n")
-	sh.run(install)
+	installWithReplicas(sh)
 	doctorReports(sh, "certificates that were revoked before then may be valid again")
-	sh.run(restore)
+	sh.run(sh.docs(backupPage, "Restore", 1))
 	checkRestoredCertificates(sh)
 	doctor(sh)
 }
@@ -106,13 +132,10 @@ func restoreAfterNamespaceDeletion(sh *shell) {
 	if len(names) != 1 {
 		sh.Fatalf("got scheduled backups %q, want one", names)
 	}
-	install, _, _ := strings.Cut(sh.docs(backupPage, namespaceHeading, 2), "\n")
 	sh.preserves(projectedPods+`; `+podRoots, func() {
 		roots := sh.run(podRoots)
-		sh.run(`kubectl delete namespace pinnace-system --wait=false`)
-		sh.eventually(`kubectl get namespace pinnace-system -o 'jsonpath={.status.conditions[?(@.type=="NamespaceDeletionDiscoveryFailure")].status}'`, "True")
-		sh.run(sh.docs(backupPage, namespaceHeading, 1))
-		sh.run(install)
+		deleteNamespace(sh)
+		installWithReplicas(sh)
 		sh.retry(requestDevice + `interim --common-name=interim`)
 		sh.retry(fmt.Sprintf(`[[ $(%s) != '%s' ]]`, podRoots, roots))
 		sh.run(sh.docs(backupPage, scheduleHeading, 1))

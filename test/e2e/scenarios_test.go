@@ -79,6 +79,7 @@ func scenarios() []scenario {
 			{"delete-orphan", deleteAndOrphan},
 			{"upgrade", upgradeChart},
 			{"rollback", rollBackChart},
+			{"invalid-signers", refuseInvalidSigners},
 			{"retention", cleanUpCSRs},
 			{"reinstall", reinstallChart},
 			{"restored-etcd", restoreEtcd},

@@ -24,9 +24,9 @@ func installPreviousChart(sh *shell) {
 	sh.run(`kind load docker-image pinnace:previous
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -`)
 	sh.run(`kubectl create namespace demo`)
-	// The previous chart has no priority levels.
-	install := strings.NewReplacer(chartPath, "previous/"+chartPath, " --set=priorityLevels.enabled=true", "").Replace(sh.docs(helmPage, "Renamed groups", 1))
-	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo}'`)
+	install := strings.Replace(sh.docs(helmPage, "Renamed groups", 1), chartPath, "previous/"+chartPath, 1)
+	// The manual of v0.9.0 sets priorityLevels.enabled, which that chart has off.
+	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo},priorityLevels.enabled=true'`)
 	sh.retry(`kubectl apply -f artifacts/examples/renamed-daemonset.yaml`)
 	sh.run(`kubectl wait` + sleeper + `--for=condition=Ready --timeout=2m`)
 	// A rollout replaces all members at once unless they have been ready for the minReadySeconds of the new StatefulSet.
@@ -45,6 +45,7 @@ func upgradeReusingValues(sh *shell) {
 	sh.run(`kubectl delete` + sleeper)
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
 	doctor(sh)
+	wantPriorityLevels(sh)
 }
 
 // underWrites keeps creating objects while action runs, and fails the test if an acknowledged write is lost. It returns the
@@ -116,6 +117,7 @@ func upgradeRenamed(sh *shell) {
 		rollOut(sh, `kubectl apply -k artifacts/overlays/renamed; kubectl rollout status statefulset/pinnace-etcd -n pinnace-system`)
 	})
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
+	wantPriorityLevels(sh)
 }
 
 // enableFeatures enables projection, and checks that an existing DaemonSet gets no pods until a user sets the adopt annotation.
