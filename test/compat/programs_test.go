@@ -153,6 +153,8 @@ func (w workspace) typeCheck(t *testing.T) lastrelease.Breaks {
 		w.runGo(t, "work", "use", path.Dir(file))
 		patterns = append(patterns, "./"+path.Dir(file)+"/...")
 	}
+	// packages.Load would hide a failure of the go command itself, such as a build cache that it cannot write.
+	w.runGo(t, append([]string{"list", "-e", "-export", "-compiled", "-test"}, patterns...)...)
 	loaded, err := packages.Load(&packages.Config{
 		Context: t.Context(), Dir: w.dir, Env: w.environment(), Tests: true,
 		Mode: packages.NeedName | packages.NeedTypes | packages.NeedSyntax,
