@@ -18,6 +18,7 @@ spec:
       apiVersions: [v1]
       resources: [namespaces]
       operations: [DELETE]
+      scope: "*"
   validations:
   # The namespace controller finishes a deletion that began before this policy existed.
   - expression: has(oldObject.metadata.deletionTimestamp)

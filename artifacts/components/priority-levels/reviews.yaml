@@ -38,6 +38,8 @@ spec:
       resources: [selfsubjectaccessreviews, subjectaccessreviews, tokenreviews]
       verbs: [create]
       clusterScope: true
+      # kube-apiserver would return null here, which Argo CD takes for a difference.
+      namespaces: ["*"]
     # kube-apiserver treats the read of a Namespace as a request in that namespace.
     - apiGroups: [""]
       resources: [namespaces]

@@ -190,6 +190,19 @@ func checkInstallerWithoutPermission(t *testing.T, c testCluster, install string
 	c.run(t, install+" --set=priorityLevels.enabled=false")
 }
 
+// kube-apiserver returns missing namespaces as null, and Argo CD then reports a difference for ever.
+func TestFlowSchemaRulesListNamespaces(t *testing.T) {
+	t.Parallel()
+	manifests := renderChart(t, "--set=daemonSetNamespaces={a},policyParameters[0].resource=configmaps")
+	for _, name := range []string{"pinnace-reviews", "pinnace-projection"} {
+		for _, rule := range objectOf[flowcontrolv1.FlowSchema](t, manifests, "FlowSchema//"+name).Spec.Rules[0].ResourceRules {
+			if len(rule.Namespaces) == 0 {
+				t.Errorf("%s: the rule for %q has no namespaces", name, rule.Resources)
+			}
+		}
+	}
+}
+
 func TestChartHasPriorityLevelsByDefault(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string][]string{

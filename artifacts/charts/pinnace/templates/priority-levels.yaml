@@ -43,6 +43,7 @@
         resources: [selfsubjectaccessreviews, subjectaccessreviews, tokenreviews]
         verbs: [create]
         clusterScope: true
+        namespaces: ["*"]
       - apiGroups: [""]
         resources: [namespaces]
         verbs: [get]
