@@ -13,7 +13,9 @@ const (
 
 func doctor(sh *shell) { sh.Log(sh.retry(`pinnace doctor`)) }
 
-func wantPriorityLevels(sh *shell) { sh.retry(`pinnace doctor | grep 'ok  *flow-control'`) }
+func wantPriorityLevels(sh *shell) {
+	sh.retry(`{ pinnace doctor || true; } | grep 'ok  *flow-control'`)
+}
 
 func createOlderHost(sh *shell) {
 	sh.run(`kind create cluster --config=testdata/older-host.yaml; kind load docker-image pinnace:dev`)
