@@ -11,13 +11,9 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// clockTolerance is the largest difference from kube-apiserver's clock that is ignored. The Date header is imprecise: it has
-// whole seconds, and the response takes time to arrive.
-const clockTolerance = time.Minute
-
-// ClusterClock stays within a minute of kube-apiserver's clock, because kube-apiserver is the client that validates the
+// ClusterClock stays within about a second of kube-apiserver's clock, because kube-apiserver is the client that validates the
 // certificates. If replicas used local clocks that differ by months, each would keep replacing the certificates that the others
-// issue. ClusterClock reports the local time until the first response from kube-apiserver arrives.
+// issue. ClusterClock reports the local time until a response from kube-apiserver contradicts it.
 type ClusterClock struct {
 	clock.Clock
 	// offset is kube-apiserver's time minus this machine's time, in nanoseconds.
@@ -28,7 +24,10 @@ type ClusterClock struct {
 func NewClusterClock(machine clock.Clock) *ClusterClock { return &ClusterClock{Clock: machine} }
 
 // Now implements clock.PassiveClock.
-func (c *ClusterClock) Now() time.Time { return c.Clock.Now().Add(time.Duration(c.offset.Load())) }
+func (c *ClusterClock) Now() time.Time { return c.Clock.Now().Add(c.Offset()) }
+
+// Offset returns how far kube-apiserver's clock is ahead of this machine's.
+func (c *ClusterClock) Offset() time.Duration { return time.Duration(c.offset.Load()) }
 
 // Since implements clock.PassiveClock.
 func (c *ClusterClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
@@ -44,15 +43,15 @@ type dateRoundTripper struct {
 }
 
 func (d *dateRoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
+	sent := d.clock.Clock.Now()
 	response, err := d.next.RoundTrip(r)
 	if err != nil {
 		return nil, err
 	}
 	if date, err := http.ParseTime(response.Header.Get("Date")); err == nil {
-		// Ignore small differences. The Date header has only whole seconds, so each response would otherwise move the clock.
-		if differs := date.Sub(d.clock.Now()); differs.Abs() > clockTolerance {
-			d.clock.offset.Store(int64(date.Sub(d.clock.Clock.Now())))
-		}
+		// The header has only whole seconds, and was written at some time during the request. So it only bounds the offset.
+		least, most := date.Sub(d.clock.Clock.Now()), date.Add(time.Second).Sub(sent)
+		d.clock.offset.Store(int64(min(max(d.clock.Offset(), least), most)))
 	}
 	return response, nil
 }

@@ -186,7 +186,7 @@ func testWrongClock(t *testing.T, i *installation) {
 	if after := i.secret(t).ResourceVersion; after != before {
 		t.Error("the replica with the wrong clock changed the Secret")
 	}
-	if differs := time.Until(i.skewedClock.Now()); differs.Abs() > 2*clockTolerance {
+	if differs := time.Until(i.skewedClock.Now()); differs.Abs() > 2*time.Minute {
 		t.Errorf("the corrected clock differs by %s from kube-apiserver's", differs)
 	}
 }
