@@ -65,7 +65,8 @@ func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return []Finding{{
 		Status:  Warning,
 		Message: "these objects outlived their namespace, or were restored into a new one: " + joinAtMost(found, maxLeftoverNames),
-		Remedy:  "delete them; to keep one, create its namespace if that is missing, and then adopt or annotate the object",
+		Remedy: "only users with cluster-wide access can read or change them. Delete them; to give one to the users of its namespace, " +
+			"create that if it is missing, and run " + leftovers.KeepCommand("NAMESPACE", "RESOURCE/NAME"),
 	}}, nil
 }
 

@@ -50,6 +50,8 @@ type aggregatedMode struct {
 	*Config
 	// cluster is the client config for the host cluster's kube-apiserver.
 	cluster *rest.Config
+	// clusterClock follows the responses to all clients of that config.
+	clusterClock *servingcertificate.ClusterClock
 }
 
 func newAggregatedMode(c *Config) (mode, error) {
@@ -57,8 +59,10 @@ func newAggregatedMode(c *Config) (mode, error) {
 	if err != nil {
 		return nil, err
 	}
+	clusterClock := servingcertificate.NewClusterClock(clock.RealClock{})
+	cluster.Wrap(clusterClock.Wrap)
 	cluster.Wrap(hostapi.WithRetries)
-	return aggregatedMode{Config: c, cluster: cluster}, nil
+	return aggregatedMode{Config: c, cluster: cluster, clusterClock: clusterClock}, nil
 }
 
 // selectGroups chooses the groups to serve, and always skips standalone-only groups. With --api-group-suffix, it serves all other
@@ -132,13 +136,11 @@ func (m aggregatedMode) prepareCertificates(ctx context.Context) (genericoptions
 }
 
 func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingcertificate.Controller, error) {
-	clusterClock, cluster := servingcertificate.NewClusterClock(clock.RealClock{}), rest.CopyConfig(m.cluster)
-	cluster.Wrap(clusterClock.Wrap)
-	client, err := corev1client.NewForConfig(cluster)
+	client, err := corev1client.NewForConfig(m.cluster)
 	if err != nil {
 		return nil, fmt.Errorf("--kubeconfig: %w", err)
 	}
-	dynamicClient, err := dynamic.NewForConfig(cluster)
+	dynamicClient, err := dynamic.NewForConfig(m.cluster)
 	if err != nil {
 		return nil, fmt.Errorf("--kubeconfig: %w", err)
 	}
@@ -163,7 +165,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 		APIServices:  apiServices,
 		Optional:     optional,
 		ServingNames: append([]string{name, name + ".svc", name + ".svc.cluster.local"}, m.options.ServingNames...),
-		Clock:        clusterClock,
+		Clock:        m.clusterClock,
 	})
 }
 

@@ -33,9 +33,14 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		if pinnacestorage.IsUnwrapped(c.Generic.RESTOptionsGetter) {
 			listedAsStored = group.ListedAsStored()
 		}
+		leftovers, err := c.leftoverGuardFor(served)
+		if err != nil {
+			return err
+		}
 		restOptions := groupOptions{
 			RESTOptionsGetter: c.Generic.RESTOptionsGetter, Guard: c.capacity, maxBytes: c.Generic.MaxRequestBodyBytes,
 			group: group.Name, builtin: builtin, importer: importer, readOnlyLists: hubVersions(group, listedAsStored),
+			leftovers: leftovers,
 		}
 		storage, err := group.Storage(registry.Deps{
 			Scheme:        c.Scheme.Scheme,

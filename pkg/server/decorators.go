@@ -49,9 +49,10 @@ type groupOptions struct {
 	importer *crdimport.Importer
 	// readOnlyLists maps a resource to the version in which no code of its author sees the objects of a list.
 	readOnlyLists map[string]string
+	leftovers     leftoverGuard
 }
 
-// GetRESTOptions adds the decorators for out-of-tree groups.
+// GetRESTOptions adds the decorators for out-of-tree groups, and the guard of objects that have outlived their namespace.
 func (g groupOptions) GetRESTOptions(resource schema.GroupResource, example runtime.Object) (generic.RESTOptions, error) {
 	o, err := g.RESTOptionsGetter.GetRESTOptions(resource, example)
 	if !g.builtin {
@@ -63,12 +64,13 @@ func (g groupOptions) GetRESTOptions(resource schema.GroupResource, example runt
 	if g.importer != nil {
 		o.Decorator = g.importer.Decorate(o.Decorator)
 	}
+	o.Decorator = g.leftovers.decorate(o.Decorator)
 	return o, err
 }
 
 // LimitStore replaces all of the above for an author's own store, which needs only the limits that do not depend on etcd.
 func (g groupOptions) LimitStore(d generic.StorageDecorator) (_ generic.StorageDecorator, maxBytes int64) {
-	return patch.WithCostLimit(storage.WithShardSelectorErrors(d)), g.maxBytes
+	return g.leftovers.decorateOwnStore(patch.WithCostLimit(storage.WithShardSelectorErrors(d))), g.maxBytes
 }
 
 // testKindStorage replaces them for the test kinds. Shared watches and the limit on patches know only the types of c.Scheme.

@@ -64,8 +64,11 @@ func (k signingKey) outlivedNamespace(source *appsv1.DaemonSet, r record, namesp
 	return r.Namespace != k.namespaceID(namespace)
 }
 
+// leftover names one command that both keeps the source and starts it. Until then, only users with cluster-wide access can write it.
 func (p *Projector) leftover(source *appsv1.DaemonSet) outcome {
-	return p.needsAdoption(source, reasonOutlivedNamespace,
+	o := p.needsAdoption(source, reasonOutlivedNamespace,
 		"The namespace in which this DaemonSet was written has been deleted, or the DaemonSet was restored into another one. "+
 			"Delete it, or review it and run")
+	o.message += " " + leftovers.KeepAnnotation + "=true"
+	return o
 }

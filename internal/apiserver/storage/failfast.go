@@ -41,6 +41,11 @@ func WithFailFast(decorate generic.StorageDecorator, checks []healthz.HealthChec
 	return Wrap(decorate, func(s storage.Interface) storage.Interface { return failFastStorage{Interface: s, detector: detector} })
 }
 
+// FailFast returns a function that does the same for a request that goes to etcd directly.
+func FailFast(checks []healthz.HealthChecker) func(context.Context, func(context.Context) error) error {
+	return failFastStorage{detector: &outageDetector{checks: checks}}.read
+}
+
 func (s failFastStorage) write(ctx context.Context, request func(context.Context) error) error {
 	return s.do(ctx, writeUnavailable, request)
 }

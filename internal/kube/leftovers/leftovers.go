@@ -3,13 +3,14 @@
 
 // Package leftovers finds objects that have outlived their namespace. A cluster deletes a namespace without an extension API
 // server's objects while that server has no APIService. A restore into another cluster leaves objects in the same state, so they
-// are only reported, and never deleted.
+// are never deleted. internal/aggregated/leftoverguard limits the access to them.
 package leftovers
 
 import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -18,24 +19,35 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
-// clockTolerance allows for a difference between the two servers' clocks. It hides no leftover, because kube-controller-manager
-// waits this long before it deletes a namespace.
-const clockTolerance = 5 * time.Second
+// KeepAnnotation, with the value "true", asks the server to give a leftover to the current namespace of its name.
+const KeepAnnotation = "pinnace.dev/keep-in-namespace"
 
-// Is reports whether an object is a leftover: its namespace does not exist (nil), or was created after the last write to the object.
-// Writes to subresources do not count, because controllers make those without being asked.
+// clockTolerance allows for a difference between the two servers' clocks, which earlier releases did not correct. It hides no
+// leftover, because kube-controller-manager waits five seconds before it deletes a namespace.
+const clockTolerance = 4 * time.Second
+
+// Earliest returns the earliest creation time of the objects that belong to a namespace.
+func Earliest(namespace *corev1.Namespace) time.Time {
+	return namespace.CreationTimestamp.Add(-clockTolerance)
+}
+
+// Is reports whether an object is a leftover: its namespace does not exist (nil), or was created after the object.
 func Is(object metav1.Object, namespace *corev1.Namespace) bool {
 	if namespace == nil {
 		return true
 	}
-	written := object.GetCreationTimestamp().Time
-	for _, entry := range object.GetManagedFields() {
-		if entry.Subresource == "" && entry.Time != nil && entry.Time.After(written) {
-			written = entry.Time.Time
-		}
-	}
 	// The objects of a custom server's own store may have no times.
-	return !written.IsZero() && namespace.CreationTimestamp.Sub(written) >= clockTolerance
+	created := object.GetCreationTimestamp().Time
+	return !created.IsZero() && created.Before(Earliest(namespace))
+}
+
+// KeepCommand returns the shell command that keeps an object, which is given as RESOURCE/NAME.
+func KeepCommand(namespace, object string) string {
+	// The names of a custom server's kinds can have any character.
+	if strings.Trim(object, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789./-") != "" {
+		object = "'" + strings.ReplaceAll(object, "'", `'\''`) + "'"
+	}
+	return fmt.Sprintf("kubectl annotate -n %s %s %s=true", namespace, object, KeepAnnotation)
 }
 
 // Possible reports whether the namespace controller deletes the objects of a namespaced resource with these verbs.

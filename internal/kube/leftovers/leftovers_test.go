@@ -20,9 +20,7 @@ func newNamespace(name string, created int) *corev1.Namespace {
 }
 
 func TestIs(t *testing.T) {
-	written := func(subresource string, seconds int) []metav1.ManagedFieldsEntry {
-		return []metav1.ManagedFieldsEntry{{}, {Subresource: subresource, Time: new(at(seconds))}}
-	}
+	written := []metav1.ManagedFieldsEntry{{Time: new(at(70))}}
 	namespace := newNamespace("a", 60)
 	for name, test := range map[string]struct {
 		object    metav1.ObjectMeta
@@ -33,13 +31,19 @@ func TestIs(t *testing.T) {
 		"older by a clock error":   {metav1.ObjectMeta{CreationTimestamp: at(56)}, namespace, false},
 		"older":                    {metav1.ObjectMeta{CreationTimestamp: at(55)}, namespace, true},
 		"without a namespace":      {metav1.ObjectMeta{CreationTimestamp: at(61)}, nil, true},
-		"changed since":            {metav1.ObjectMeta{CreationTimestamp: at(0), ManagedFields: written("", 70)}, namespace, false},
-		"changed before":           {metav1.ObjectMeta{CreationTimestamp: at(0), ManagedFields: written("", 30)}, namespace, true},
-		"only its status changed":  {metav1.ObjectMeta{CreationTimestamp: at(0), ManagedFields: written("status", 70)}, namespace, true},
+		"changed since":            {metav1.ObjectMeta{CreationTimestamp: at(0), ManagedFields: written}, namespace, true},
 		"without a time of origin": {metav1.ObjectMeta{}, namespace, false},
 	} {
 		if got := Is(&test.object, test.namespace); got != test.want {
 			t.Errorf("%s: Is = %t, want %t", name, got, test.want)
+		}
+	}
+}
+
+func TestKeepCommand(t *testing.T) {
+	for object, want := range map[string]string{"ships.fleet.test/a-1": "ships.fleet.test/a-1", "ships/a';b c": `'ships/a'\'';b c'`} {
+		if got, want := KeepCommand("ns", object), "kubectl annotate -n ns "+want+" pinnace.dev/keep-in-namespace=true"; got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

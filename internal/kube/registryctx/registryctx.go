@@ -7,6 +7,7 @@ package registryctx
 
 import (
 	"context"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -33,9 +34,18 @@ type ListView struct {
 	Applied bool
 }
 
+// CreationFilter hides objects from a list or watch by their creation time. It is an offer to a storage whose result cannot be
+// filtered afterwards.
+type CreationFilter struct {
+	// Hides must not be called concurrently.
+	Hides func(created time.Time) (bool, error)
+	// Applied is set by a storage that calls Hides.
+	Applied bool
+}
+
 // Value is one of the values that this package defines.
 type Value interface {
-	Schemas | ListOptions | Selection | *ListView
+	Schemas | ListOptions | Selection | *ListView | *CreationFilter
 }
 
 type key[T Value] struct{}

@@ -34,9 +34,10 @@ func (a *adapter[Item, T]) GetList(ctx context.Context, key string, opts storage
 	p, prefix := opts.Predicate, strings.TrimSuffix(key, "/")+"/"
 	l := storeList[Item, T]{adapter: a, query: a.query(key, p), selection: selectionOf(p), limit: p.Limit}
 	if view, ok := registryctx.From[*registryctx.ListView](ctx); ok {
-		l.selection, l.limit, l.hasView = view.Selection, view.Limit, true
+		l.selection, l.limit, l.hides = view.Selection, view.Limit, true
 		view.Applied = true
 	}
+	l.selection = withCreationFilter(ctx, l.selection, func() { l.hides = true })
 	after, revision, err := a.start(ctx, prefix, opts)
 	if err != nil {
 		return err
@@ -84,6 +85,23 @@ func selectionOf(p storage.SelectionPredicate) registryctx.Selection {
 	}
 }
 
+// withCreationFilter applies the filter of ctx first, because a view can remove the creation time. It calls onHidden for each
+// object that the filter hides.
+func withCreationFilter(ctx context.Context, selection registryctx.Selection, onHidden func()) registryctx.Selection {
+	filter, found := registryctx.From[*registryctx.CreationFilter](ctx)
+	if !found {
+		return selection
+	}
+	filter.Applied = true
+	return func(obj runtime.Object) (runtime.Object, bool, error) {
+		if hidden, err := filter.Hides(obj.(Object).GetCreationTimestamp().Time); hidden || err != nil {
+			onHidden()
+			return nil, false, err
+		}
+		return selection(obj)
+	}
+}
+
 func isDeleteCollection(ctx context.Context) bool {
 	info, ok := request.RequestInfoFrom(ctx)
 	return ok && info.Verb == "deletecollection"
@@ -95,7 +113,8 @@ type storeList[Item any, T Pointer[Item]] struct {
 	query     Query
 	selection registryctx.Selection
 	limit     int64
-	hasView   bool
+	// hides is true if the user must not learn of the objects that are not selected.
+	hides bool
 
 	items []runtime.Object
 	// bytes is the memory of items.
@@ -125,10 +144,10 @@ func (l *storeList[Item, T]) readPage(ctx context.Context) (last Key, _ error) {
 				return last, nil
 			}
 		}
-		if selected || !l.hasView { // a token must not name a hidden object
+		if selected || !l.hides { // a token must not name a hidden object
 			last = keyOf(obj)
 		}
-		scannedEnough := scanned >= scannedPages*budget && !l.hasView // a short page must not reveal hidden objects
+		scannedEnough := scanned >= scannedPages*budget && !l.hides // a short page must not reveal hidden objects
 		if l.bytes >= budget || scannedEnough {
 			return last, nil
 		}

@@ -48,6 +48,7 @@ func (a *adapter[Item, T]) Watch(ctx context.Context, key string, opts storage.L
 	if w.selection, hasView = registryctx.From[registryctx.Selection](ctx); !hasView {
 		w.selection = selectionOf(opts.Predicate)
 	}
+	w.selection = withCreationFilter(ctx, w.selection, func() {})
 	w.reserve = a.memory.WatchReservation(ctx)
 	ctx, w.stop = context.WithCancel(ctx)
 	go w.run(ctx, initial)

@@ -8,6 +8,7 @@ import (
 	"math"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -34,6 +35,8 @@ func NewFormat(codecs runtime.NegotiatedSerializer, info runtime.SerializerInfo,
 type event struct {
 	Type    watch.EventType
 	version uint64
+	// created is the creation time of the object. It is zero for a bookmark or an error.
+	created time.Time
 	// bytes is the encoded size of this event. It is included in *groupBytes, the group's total, until release is called.
 	bytes      atomic.Int64
 	groupBytes *atomic.Int64

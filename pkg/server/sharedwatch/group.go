@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/storage"
 )
@@ -138,6 +139,9 @@ func (g *group) add(received watch.Event) {
 	next := &event{Type: received.Type, version: math.MaxUint64, object: received.Object, groupBytes: &g.bytes}
 	if received.Type != watch.Error {
 		next.version, _ = storage.APIObjectVersioner{}.ObjectResourceVersion(received.Object) // cannot fail: every stored object has one
+	}
+	if object, ok := received.Object.(metav1.Object); ok {
+		next.created = object.GetCreationTimestamp().Time
 	}
 	g.lock.Lock()
 	g.events = append(g.events, next)

@@ -19,6 +19,8 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
 	"k8s.io/klog/v2"
+
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // Request is a watch request that may be served from a shared watch. The caller of NewRequest must call Close.
@@ -26,6 +28,8 @@ type Request struct {
 	resource   schema.GroupVersionResource
 	format     *Format
 	subscriber *subscriber
+	// filter is optional. The subscribers of a group can have different ones.
+	filter *registryctx.CreationFilter
 	// headersWritten is true once the handler has written the headers of a successful response.
 	headersWritten bool
 }
@@ -132,6 +136,12 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 			if !s.wants(e, batch.first+int64(i)) {
 				continue
 			}
+			if hidden, err := r.hides(e); err != nil {
+				klog.FromContext(ctx).Error(err, "Failed to filter watch event", "resource", r.resource)
+				return written
+			} else if hidden {
+				continue
+			}
 			frame, err := e.frame(s.format)
 			if err != nil {
 				klog.FromContext(ctx).Error(err, "Failed to encode watch event", "resource", r.resource)
@@ -156,6 +166,13 @@ func (r *Request) serve(w http.ResponseWriter, req *http.Request) (written int) 
 			s.wake()
 		}
 	}
+}
+
+func (r *Request) hides(e *event) (bool, error) {
+	if r.filter == nil || e.created.IsZero() {
+		return false, nil
+	}
+	return r.filter.Hides(e.created)
 }
 
 // wakeAt starts a timer. At the given time, the timer sets the flag to true and wakes the subscriber.

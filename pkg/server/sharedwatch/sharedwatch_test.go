@@ -33,6 +33,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/util/flowcontrol"
 
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -80,7 +81,7 @@ func newFormat(t testing.TB) *Format {
 }
 
 func pod(version int) *examplev1.Pod {
-	return &examplev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p", ResourceVersion: strconv.Itoa(version)}}
+	return &examplev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p", ResourceVersion: strconv.Itoa(version), CreationTimestamp: metav1.Unix(int64(version), 0)}}
 }
 
 type watchParams struct {
@@ -242,6 +243,9 @@ func serve(t *testing.T) *testServer {
 		timeout, _ := time.ParseDuration(query.Get("timeout"))
 		ctx, cancel := context.WithTimeout(r.Context(), timeout)
 		defer cancel()
+		if query.Has("hideOdd") {
+			ctx = registryctx.With(ctx, &registryctx.CreationFilter{Hides: func(created time.Time) (bool, error) { return created.Unix()%2 == 1, nil }})
+		}
 		shared := NewRequest(schema.GroupVersionResource{Resource: "pods"})
 		defer shared.Close()
 		got, err := s.Watch(shared.With(ctx, format), "", watchParams{after: after, bookmarks: query.Has("bookmarks")}.options())
@@ -329,6 +333,7 @@ func TestServedEvents(t *testing.T) {
 	server.send(watch.Deleted, 30)
 	for query, want := range map[string][]string{
 		"after=1&timeout=3s":              {"MODIFIED 10", "MODIFIED 11", "MODIFIED 12", "MODIFIED 13", "DELETED 30"},
+		"after=1&timeout=3s&hideOdd":      {"MODIFIED 10", "MODIFIED 12", "DELETED 30"},
 		"after=12&timeout=3s":             {"MODIFIED 13", "DELETED 30"},
 		"after=12&timeout=2s&bookmarks":   {"MODIFIED 13", "DELETED 30"}, // old bookmarks are not replayed
 		"after=20&timeout=5s&bookmarks":   {"DELETED 30", "BOOKMARK 30"}, // the bookmark is sent 2s before the deadline

@@ -13,6 +13,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/util/flowcontrol"
+
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // Storage is a storage decorator that shares identical watches. Create it with NewStorage.
@@ -57,6 +59,9 @@ func (s *Storage) Watch(ctx context.Context, key string, opts storage.ListOption
 	if g := s.group(ctx, id, startVersion, opts); g != nil {
 		r.subscriber = g.join(r.format, startVersion, deadline, opts.Predicate.AllowWatchBookmarks)
 		if r.subscriber != nil {
+			if filter, found := registryctx.From[*registryctx.CreationFilter](ctx); found {
+				r.filter, filter.Applied = filter, true
+			}
 			// Signal initialization. Until then, API Priority and Fairness counts the watch as an executing request.
 			flowcontrol.WatchInitialized(ctx)
 			return placeholderWatch{r}, nil

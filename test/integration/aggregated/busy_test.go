@@ -174,7 +174,7 @@ func (c *busyCluster) testRecreatedNamespace(t *testing.T) {
 	message := projectedCondition(source.awaitProblem("OutlivedNamespace", "has been deleted")).Message
 	unwanted.awaitProblem("OutlivedNamespace", "")
 	source.native().expectAbsent()
-	c.awaitCommand(t, "doctor", 0, "warning", "leftovers", "recreated/history", "abandoned/stored", "recreated/agent")
+	c.awaitCommand(t, "doctor", 0, "warning", "leftovers", "recreated/history", "abandoned/stored", "recreated/agent", keepAnnotation)
 	abandoned.remove()
 
 	// A write is not a request to start it.
