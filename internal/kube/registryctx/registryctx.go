@@ -43,9 +43,12 @@ type CreationFilter struct {
 	Applied bool
 }
 
+// HostGates marks the write of a DaemonSet that runs in another cluster, whose feature gates decide which fields it has.
+type HostGates struct{}
+
 // Value is one of the values that this package defines.
 type Value interface {
-	Schemas | ListOptions | Selection | *ListView | *CreationFilter
+	Schemas | ListOptions | Selection | *ListView | *CreationFilter | HostGates
 }
 
 type key[T Value] struct{}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -29,12 +30,21 @@ func NewStrategy() Strategy { return Strategy{} }
 
 // PrepareForCreate clears the status, sets metadata.generation to 1 and the template generation to at least 1, and
 // drops pod fields whose feature gates are disabled.
-func (Strategy) PrepareForCreate(_ context.Context, ds *appsv1.DaemonSet) {
+func (Strategy) PrepareForCreate(ctx context.Context, ds *appsv1.DaemonSet) {
 	ds.Status = appsv1.DaemonSetStatus{}
 	ds.Generation = 1
 	apps.SetTemplateGeneration(ds, max(1, apps.TemplateGeneration(ds)))
-	podtemplate.Of(&ds.Spec.Template).DropDisabledFields(nil)
+	dropDisabledFields(ctx, ds, nil)
 	apps.HideTemplateGeneration(ds)
+}
+
+// dropDisabledFields keeps the disabled fields that the old template uses, or all of them if another cluster's gates apply.
+func dropDisabledFields(ctx context.Context, ds *appsv1.DaemonSet, old *podtemplate.Template) {
+	template := podtemplate.Of(&ds.Spec.Template)
+	if _, hostDecides := registryctx.From[registryctx.HostGates](ctx); hostDecides {
+		old = template
+	}
+	template.DropDisabledFields(old)
 }
 
 // Validate validates a new DaemonSet.
@@ -54,8 +64,8 @@ func (Strategy) Canonicalize(ds *appsv1.DaemonSet) {
 
 // PrepareForUpdate restores the stored status. It increments metadata.generation if the spec changed, and also the
 // template generation if the pod template changed.
-func (Strategy) PrepareForUpdate(_ context.Context, ds, old *appsv1.DaemonSet) {
-	podtemplate.Of(&ds.Spec.Template).DropDisabledFields(podtemplate.Of(&old.Spec.Template))
+func (Strategy) PrepareForUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) {
+	dropDisabledFields(ctx, ds, podtemplate.Of(&old.Spec.Template))
 	ds.Status = old.Status
 
 	templateGeneration := apps.TemplateGeneration(old) // ignore the client's value
