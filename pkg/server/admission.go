@@ -32,7 +32,7 @@ func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admi
 	if c.pki != nil {
 		steps = append(steps, replacement.Guard{Latest: c.pki.Replacement})
 	}
-	steps = append(steps, c.projection.Preview)
+	steps = append(steps, c.projection.Verdict)
 	steps = slices.DeleteFunc(steps, func(step admission.Interface) bool { return step == nil })
 
 	// These wrappers admit whatever the steps admit.

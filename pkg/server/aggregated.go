@@ -5,12 +5,10 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,7 +26,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/delegatedauth"
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
-	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
@@ -267,36 +264,6 @@ func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderEle
 		election.StorageChecks = m.backend.HealthChecks()
 	}
 	return election
-}
-
-// applyProjection sets c.projection, which mirrors DaemonSets from this server's renamed API group to apps/v1 DaemonSets in the
-// host cluster. Only the given namespaces are mirrored.
-func (c *Config) applyProjection(ctx context.Context, host *rest.Config, namespaces []string) error {
-	served, err := c.servedAs(appsv1.SchemeGroupVersion)
-	if err != nil || served == appsv1.SchemeGroupVersion {
-		if len(namespaces) > 0 {
-			return errors.New("--daemonset-namespaces: this server does not serve renamed DaemonSets")
-		}
-		return nil
-	}
-	keyNamespace, _ := c.options.Cluster.ServiceName()
-	c.projection, err = projection.New(ctx, projection.Config{
-		GroupVersion:      served,
-		Namespaces:        namespaces,
-		RecommendedLabels: c.options.DaemonSetRecommendedLabels,
-		Loopback:          c.controllerClientConfig(),
-		Host:              host,
-		KeyNamespace:      keyNamespace,
-		Authorizer:        c.Generic.Authorization.Authorizer,
-	})
-	if err != nil {
-		return err
-	}
-	c.tasks = append(c.tasks, c.projection.Run)
-	if c.projection.Lead == nil {
-		return nil
-	}
-	return c.addLeaderElected("daemonsets", c.projection.Lead)
 }
 
 // loadKubeconfig loads the file at path, or the in-cluster configuration if path is empty.

@@ -290,8 +290,9 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
 	parameters := policyparams.NewInitializer(c.Informers, client, dynamicClient, config.DrainedNotify())
+	author, authorInitializer := c.newAuthorAdmission()
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
-		config.EffectiveVersion, parameters, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
+		config.EffectiveVersion, parameters, authorInitializer, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
 	if err == nil {
 		err = c.markConfirmedWebhooks()
 	}
@@ -318,7 +319,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	c.applyBackup(ctx, o.Backup)
-	if err := c.applyProjection(ctx, clientConfig, o.DaemonSetNamespaces); err != nil {
+	if err := c.applyProjection(ctx, clientConfig, author); err != nil {
 		return err
 	}
 	config.AdmissionControl = c.buildAdmissionChain(parameters.Prefetch(), config.AdmissionControl)

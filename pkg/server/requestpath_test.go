@@ -82,7 +82,7 @@ func TestRequestPath(t *testing.T) {
 	project := func(o *options.Options) { o.DaemonSetNamespaces = []string{"agents"} }
 	projecting := requestPath{
 		Filters:          slices.Concat(aggregated.Filters, []string{"projection/projection.go"}),
-		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.preview"},
+		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.verdict"},
 		DaemonSetStorage: append([]string{"projection.signingStorage"}, aggregated.DaemonSetStorage...),
 		CSRStorage:       aggregated.CSRStorage,
 	}

@@ -105,7 +105,7 @@ func mainModuleVersion() string {
 // hideBuiltinAPIFlags hides the flags that apply only to CSRs and DaemonSets, and the examples that use them.
 func hideBuiltinAPIFlags(cmd *cobra.Command) {
 	examples := strings.Split(cmd.Example, "\n\n")
-	for _, name := range []string{"allow-privileged", "api-group-suffix", "daemonset-namespaces", "daemonset-recommended-labels", "signers-config"} {
+	for _, name := range []string{"allow-privileged", "api-group-suffix", "daemonset-exempt-webhooks", "daemonset-namespaces", "daemonset-recommended-labels", "signers-config"} {
 		if flag := cmd.Flags().Lookup(name); flag != nil {
 			flag.Hidden = true
 			examples = slices.DeleteFunc(examples, func(example string) bool { return strings.Contains(example, "--"+name) })

@@ -82,6 +82,9 @@ func (p *Projector) Run(ctx context.Context) {
 
 func (c *controller) sourceChanged(source metav1.Object) {
 	name, version := cache.MetaObjectToName(source), source.GetResourceVersion()
+	if !c.namespaces.has(name.Namespace) {
+		return
+	}
 	if _, failing := c.lastFailure(name); !failing {
 		c.queue.Add(name)
 		return

@@ -94,10 +94,13 @@ func (p *Projector) carryOut(ctx context.Context, planned deletionPlan) error {
 // deleteCopy deletes or detaches the native copy. It returns true once there is no copy left to wait for.
 func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
 	r, valid := c.key.verify(source)
-	if !valid || (r.Applied == "" && r.Pending == "") {
+	if !valid || !r.mayHaveCopy() {
 		return true, nil
 	}
 	native, err := c.getNative(ctx, source.Namespace, source.Name)
+	if apierrors.IsForbidden(err) && r.Deletion == metav1.DeletePropagationOrphan {
+		return true, nil // without a RoleBinding, this is the only way to delete the source
+	}
 	if err != nil {
 		return false, err
 	}
@@ -130,14 +133,14 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 
 // goesWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or
 // gone. Pinnace may then have no RoleBinding with which to wait for the copy. copyErr is the result of deleting it.
-func (c *controller) goesWithNamespace(ctx context.Context, source *appsv1.DaemonSet, copyErr error) bool {
-	namespace, err := c.getNamespace(ctx, source.Namespace)
+func (p *Projector) goesWithNamespace(ctx context.Context, source *appsv1.DaemonSet, copyErr error) bool {
+	namespace, err := p.getNamespace(ctx, source.Namespace)
 	if err != nil {
 		return false
 	}
 	if namespace == nil || namespace.DeletionTimestamp != nil {
 		return true
 	}
-	r, _ := c.key.verify(source)
-	return apierrors.IsForbidden(copyErr) && c.key.outlivedNamespace(source, r, namespace)
+	r, _ := p.key.verify(source)
+	return apierrors.IsForbidden(copyErr) && p.key.outlivedNamespace(source, r, namespace)
 }

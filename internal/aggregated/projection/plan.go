@@ -11,7 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// plan is what must happen to the copy of a source. The controller carries it out, and a request reports it in advance.
+// plan is what must happen to the copy of a source. The controller carries it out, and a request tries it in advance.
 type plan struct {
 	// problem, if set, is why the copy must not be written.
 	problem *outcome

@@ -7,11 +7,11 @@
 // A write passes through four steps:
 //
 //  1. admission.go requires the user's permission for the same write to the copy.
-//  2. preview.go tries that write as a dry run, and returns the host's verdict as warnings.
+//  2. verdict.go tries that write as a dry run and in the author's name, and refuses what the cluster would refuse.
 //  3. storage.go stores a signed record (record.go) with the source.
-//  4. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the preview.
+//  4. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the verdict.
 //
-// The response to a deletion waits for the last step (deletionwait.go), and overdue.go reports a change that does not reach it.
+// The response to a deletion waits for the last step (completion.go), and monitor.go reports a change that does not reach it.
 package projection
 
 import (
@@ -24,6 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/endpoints/responsewriter"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -32,7 +33,9 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
+	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
 )
 
 // Name is used as the name of the Secret with the signing key, as the field manager, and as the source of Events.
@@ -76,16 +79,17 @@ type Config struct {
 	KeyNamespace string
 	// Authorizer checks a user's permissions for native DaemonSets.
 	Authorizer authorizer.UnconditionalAuthorizer
+	// Author applies the cluster's admission to that user. It is needed only with namespaces.
+	Author *authoradmission.Admission
 }
 
-// Parts holds what a server must add to its request path, and the controller. Without namespaces, the parts only look after
-// the sources that an earlier configuration has left.
+// Parts holds what a server must add to its request path, and the controller.
 type Parts struct {
 	// Filter must run after authorization.
 	Filter func(http.Handler, *genericapiserver.Config) http.Handler
-	// Check precedes the admission plugins, and Preview, which can be nil, follows them. Check is deliberately not a named plugin,
-	// so that no flag can disable it while signing stays enabled.
-	Check, Preview admission.Interface
+	// Check precedes the admission plugins, and Verdict follows them. They are deliberately not named plugins, so that no flag can
+	// disable them while signing stays enabled.
+	Check, Verdict admission.Interface
 	// Decorate changes only the storage of the sources.
 	Decorate func(generic.StorageDecorator) generic.StorageDecorator
 	// Run must run on every replica. Lead is the controller, which only the leader may run. It is nil without namespaces.
@@ -94,25 +98,29 @@ type Parts struct {
 
 // New returns the parts for a configuration. With namespaces, it loads the signing key, or generates it.
 func New(ctx context.Context, c Config) (Parts, error) {
-	deferWrites, err := c.newShutdownFilter()
+	p, err := newProjector(c)
 	if err != nil {
 		return Parts{}, err
 	}
-	if len(c.Namespaces) == 0 {
-		watcher, run, err := newCleanup(c)
-		return Parts{Filter: deferWrites, Check: formerSources{}, Decorate: watcher.decorate, Run: run}, err
-	}
-	p, err := newProjector(ctx, c)
-	if err != nil {
-		return Parts{}, fmt.Errorf("--daemonset-namespaces: %w", err)
-	}
-	filter := func(next http.Handler, config *genericapiserver.Config) http.Handler {
-		return deferWrites(p.withHostDecision(next, config), config)
-	}
 	watcher := &storageWatcher{resource: p.sources.resource.GroupResource()}
-	decorate := func(d generic.StorageDecorator) generic.StorageDecorator { return p.withSigning(watcher.decorate(d)) }
-	run := func(ctx context.Context) { p.reportOverdue(ctx, watcher) }
-	return Parts{Filter: filter, Check: permissionCheck{p}, Preview: newPreview(p), Decorate: decorate, Run: run, Lead: p.Run}, nil
+	parts := Parts{
+		Filter: func(next http.Handler, config *genericapiserver.Config) http.Handler {
+			return p.deferUnsignedWrites(p.withHostDecision(next, config), config)
+		},
+		Decorate: func(d generic.StorageDecorator) generic.StorageDecorator { return p.withSigning(watcher.decorate(d)) },
+		Run:      func(ctx context.Context) { p.monitor(ctx, watcher) },
+	}
+	// The key and the Lease need permissions that a server has only for its namespaces.
+	if len(c.Namespaces) > 0 {
+		ctx, cancel := context.WithTimeout(ctx, syncTimeout)
+		defer cancel()
+		if p.key, err = loadKey(ctx, p.host.CoreV1(), c.KeyNamespace); err != nil {
+			return Parts{}, fmt.Errorf("--daemonset-namespaces: %w", err)
+		}
+		parts.Lead = p.Run
+	}
+	parts.Check, parts.Verdict = permissionCheck{p}, newVerdict(p, c.Author)
+	return parts, nil
 }
 
 // Projector maintains a native copy of each source DaemonSet.
@@ -122,15 +130,15 @@ type Projector struct {
 	sources      *sourceClient
 	host         kubernetes.Interface
 	hostMetadata metadata.Interface
-	// previewHost has no rate limit, which would use up a request's deadline. It passes the host's warnings to that request.
-	previewHost kubernetes.Interface
-	// dryRun is set in the Projector of a preview.
+	// requestHost has no rate limit, which would use up a request's deadline. It passes the host's warnings to that request.
+	requestHost kubernetes.Interface
+	// dryRun is set in the Projector of a verdict.
 	dryRun                []string
 	keepRecommendedLabels bool
 	authorizer            authorizer.UnconditionalAuthorizer
 }
 
-func newProjector(ctx context.Context, c Config) (_ *Projector, err error) {
+func newProjector(c Config) (_ *Projector, err error) {
 	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels, authorizer: c.Authorizer}
 	if p.sources, err = newSourceClient(c.Loopback, c.GroupVersion); err != nil {
 		return nil, err
@@ -146,32 +154,43 @@ func newProjector(ctx context.Context, c Config) (_ *Projector, err error) {
 	}
 	host.QPS = -1 // the requests in flight bound the rate
 	host.WarningHandlerWithContext = warningForwarder{}
-	if p.previewHost, err = kubernetes.NewForConfig(host); err != nil {
-		return nil, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
-	defer cancel()
-	if p.key, err = loadKey(ctx, p.host.CoreV1(), c.KeyNamespace); err != nil {
+	if p.requestHost, err = kubernetes.NewForConfig(host); err != nil {
 		return nil, err
 	}
 	return p, nil
 }
 
-// withHostDecision leaves the decision about privileged containers to the host, in the namespaces in which it validates a copy.
-// It also gives those requests their state, and delays their responses for the deletions that they have started.
+// withHostDecision leaves the decisions about privileged containers and feature gates to the host, in the namespaces in which it
+// validates a copy. It also gives those requests their state, and delays their responses until the controller has completed them.
 func (p *Projector) withHostDecision(next http.Handler, config *genericapiserver.Config) http.Handler {
-	slots := make(chan struct{}, maxLongWaits)
-	// A terminating replica gives up its Lease at once, and must not wait beyond the time for which it serves.
-	shutdown, afterShutdown := config.ShutdownInitiatedNotify(), min(failoverTime, config.ShutdownDelayDuration)
+	shutdown := config.ShutdownInitiatedNotify()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		info, found := request.RequestInfoFrom(r.Context())
-		if !found || r.Method == http.MethodGet || info.APIGroup != p.sources.resource.Group || info.Resource != daemonSets || !p.namespaces.has(info.Namespace) {
+		namespace, found := p.writtenNamespace(r)
+		if !found || !p.namespaces.has(namespace) {
 			next.ServeHTTP(w, r)
 			return
 		}
-		ctx, state := withRequestState(privileged.Allow(r.Context()), slots)
-		defer state.end()
-		delayed := &delayedResponse{ResponseWriter: w, wait: func() { state.awaitDeletions(ctx, shutdown, afterShutdown) }}
-		next.ServeHTTP(responsewriter.WrapForHTTP1Or2(delayed), r.WithContext(ctx))
+		ctx, state := withRequestState(registryctx.With(privileged.Allow(r.Context()), registryctx.HostGates{}))
+		r = r.WithContext(ctx)
+		if isGarbageCollector(r) {
+			next.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(responsewriter.WrapForHTTP1Or2(&delayedResponse{
+			ResponseWriter: w,
+			wait:           func() error { return state.awaitCompletion(ctx, shutdown, config.ShutdownDelayDuration) },
+			fail: func(err error) {
+				responsewriters.ErrorNegotiated(err, config.Serializer, p.sources.resource.GroupVersion(), w, r)
+			},
+		}), r)
 	})
+}
+
+// writtenNamespace returns the namespace in which a request writes or deletes sources. found is false for any other request.
+func (p *Projector) writtenNamespace(r *http.Request) (namespace string, found bool) {
+	info, found := request.RequestInfoFrom(r.Context())
+	if !found || r.Method == http.MethodGet || info.APIGroup != p.sources.resource.Group || info.Resource != daemonSets {
+		return "", false
+	}
+	return info.Namespace, true
 }

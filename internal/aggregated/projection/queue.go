@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	workers       = maxLongWaits
+	workers       = 8
 	minRetryDelay = 20 * time.Millisecond
 	maxRetryDelay = 30 * time.Second
 	// resyncPeriod is how often all objects are synced again, so that SourceMissing Events are re-emitted before they expire.
@@ -114,9 +114,11 @@ func (q *queue) processNext(ctx context.Context, syncOne func(context.Context, c
 	return true
 }
 
-// isRace reports whether err means that another client wrote the object first. A retry resolves such an error.
+// isRace reports whether err means that another client wrote or deleted the object first. A retry resolves such an error.
 func isRace(err error) bool {
-	return (apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err)) && isAbout(err, daemonSets)
+	// The error about a deletion's precondition names the kind instead of the resource.
+	return (apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err)) &&
+		(isAbout(err, daemonSets) || isAbout(err, "DaemonSet"))
 }
 
 // isAbout tells the storage's error about a resource from an admission webhook's refusal, which can have any status code.

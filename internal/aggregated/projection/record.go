@@ -65,6 +65,9 @@ func (r *record) setDeletion(policy metav1.DeletionPropagation) {
 	}
 }
 
+// mayHaveCopy is false until the controller is about to write the first copy.
+func (r record) mayHaveCopy() bool { return r.Applied != "" || r.Pending != "" }
+
 // owns reports whether the native DaemonSet was last written as a copy of the source DaemonSet. r must be the source's record.
 func (r record) owns(source, native *appsv1.DaemonSet) bool {
 	revision := native.Annotations[revisionAnnotation]
@@ -167,6 +170,16 @@ func (k signingKey) sign(source *appsv1.DaemonSet, r record) error {
 	}
 	metav1.SetMetaDataAnnotation(&source.ObjectMeta, recordAnnotation, k.mac("record", digest, string(payload))+" "+string(payload))
 	return nil
+}
+
+// unverifiedRecord reads a record annotation, which anyone may have written. It returns an empty record for any other text.
+func unverifiedRecord(annotation string) record {
+	var r record
+	_, payload, _ := strings.Cut(annotation, " ")
+	if json.Unmarshal([]byte(payload), &r) != nil {
+		return record{}
+	}
+	return r
 }
 
 // verify returns the record of a source DaemonSet, and whether the record has a valid signature.

@@ -5,8 +5,6 @@ package projection
 
 import (
 	"context"
-	"encoding/json"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,7 +17,7 @@ import (
 // restoredID returns the value of record.Restored for a new source, which was sent with the record annotation exported. It is
 // empty unless the user has the permissions for an adoption.
 func (p *Projector) restoredID(ctx context.Context, source *appsv1.DaemonSet, exported string) (string, error) {
-	revision := appliedRevision(exported)
+	revision := unverifiedRecord(exported).Applied
 	user, hasUser := request.UserFrom(ctx)
 	if revision == "" || !hasUser {
 		return "", nil
@@ -29,16 +27,6 @@ func (p *Projector) restoredID(ctx context.Context, source *appsv1.DaemonSet, ex
 		return "", err
 	}
 	return p.key.revisionID(revision), nil
-}
-
-// appliedRevision reads a record annotation without verifying it. It returns "" for any other text.
-func appliedRevision(annotation string) string {
-	var r record
-	_, payload, _ := strings.Cut(annotation, " ")
-	if json.Unmarshal([]byte(payload), &r) != nil {
-		return ""
-	}
-	return r.Applied
 }
 
 // revisionID shortens a revision, so that a record has a bounded size whatever a client sends.

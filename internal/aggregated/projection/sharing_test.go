@@ -145,6 +145,7 @@ func TestStatusWithOnlyCounters(t *testing.T) {
 		t.Errorf("another controller's status (-want +got):\n%s", diff)
 	}
 
+	require.NoError(t, testKey.sign(source, record{}))
 	setOutcome(source, outcome{reason: reasonSynced})
 	for range 2 {
 		setNotEnabled(source)

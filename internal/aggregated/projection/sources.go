@@ -6,6 +6,7 @@ package projection
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -21,9 +22,10 @@ import (
 )
 
 type sourceClient struct {
-	resource schema.GroupVersionResource
-	client   rest.Interface
-	metadata metadata.Interface
+	resource  schema.GroupVersionResource
+	client    rest.Interface
+	metadata  metadata.Interface
+	transport http.RoundTripper
 }
 
 func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClient, error) {
@@ -42,7 +44,11 @@ func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClie
 	if err != nil {
 		return nil, err
 	}
-	return &sourceClient{resource: gv.WithResource(daemonSets), client: client, metadata: metadataClient}, nil
+	transport, err := rest.TransportFor(loopback)
+	if err != nil {
+		return nil, err
+	}
+	return &sourceClient{resource: gv.WithResource(daemonSets), client: client, metadata: metadataClient, transport: transport}, nil
 }
 
 func (c *sourceClient) qualifiedName(name string) string {

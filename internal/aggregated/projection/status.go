@@ -49,9 +49,6 @@ const (
 	reasonSourceMissing = "SourceMissing"
 )
 
-// pendingMessage is stored, and replicas and the doctor of other releases recognize it by its text.
-const pendingMessage = "Waiting for Pinnace to write the native DaemonSet."
-
 type outcome struct {
 	reason, message string
 	// stalled is true if a person must act.
@@ -61,8 +58,7 @@ type outcome struct {
 func namespaceNotEnabled() outcome {
 	return outcome{
 		reason:  reasonNamespaceNotEnabled,
-		message: "This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.",
-		stalled: true,
+		message: "This DaemonSet is only stored and runs no pods, because its namespace is not listed in Pinnace's --daemonset-namespaces.",
 	}
 }
 
@@ -117,7 +113,7 @@ func setOutcome(source *appsv1.DaemonSet, o outcome) bool {
 // setPending withdraws the verdict on an earlier version of a source. It must be stored by the write that changes the source,
 // because kstatus takes an object without an observed generation and without a Ready condition as finished.
 func setPending(status *appsv1.DaemonSetStatus) {
-	if setCondition(status, conditionReady, false, outcome{reason: reasonPending, message: pendingMessage}) {
+	if setCondition(status, conditionReady, false, outcome{reason: reasonPending, message: "Waiting for Pinnace to write the native DaemonSet."}) {
 		findCondition(status, conditionReady).LastTransitionTime = metav1.Now() // doctor reads from this how long a change has waited
 	}
 	removeCondition(status, conditionStalled)
@@ -125,7 +121,7 @@ func setPending(status *appsv1.DaemonSetStatus) {
 
 func isPending(status *appsv1.DaemonSetStatus) bool {
 	ready := findCondition(status, conditionReady)
-	return ready != nil && ready.Status == corev1.ConditionFalse && ready.Message == pendingMessage
+	return ready != nil && ready.Status == corev1.ConditionFalse && ready.Reason == reasonPending
 }
 
 // rollout judges the mirrored counters by kstatus's rule for apps/v1, which also waits for the pods of the OnDelete strategy.

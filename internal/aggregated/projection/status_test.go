@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-func verdict(t *testing.T, apiVersion string, ds *appsv1.DaemonSet) kstatus.Status {
+func kstatusOf(t *testing.T, apiVersion string, ds *appsv1.DaemonSet) kstatus.Status {
 	t.Helper()
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(ds)
 	require.NoError(t, err)
@@ -28,7 +28,7 @@ func verdict(t *testing.T, apiVersion string, ds *appsv1.DaemonSet) kstatus.Stat
 	return result.Status
 }
 
-// Other releases read this condition, so it must not change.
+// v0.9.0 reads this condition by its message during a rolling update.
 func TestPendingConditionIsStable(t *testing.T) {
 	var status appsv1.DaemonSetStatus
 	setPending(&status)
@@ -55,8 +55,8 @@ func TestVerdictEqualsNative(t *testing.T) {
 
 		mirrorStatus(source, native, true)
 		setOutcome(source, outcome{reason: reasonSynced})
-		want := verdict(t, "apps/v1", native)
-		if got := verdict(t, "apps.pinnace.dev/v1", source); got != want {
+		want := kstatusOf(t, "apps/v1", native)
+		if got := kstatusOf(t, "apps.pinnace.dev/v1", source); got != want {
 			t.Errorf("the source is %s with %+v, but its copy is %s", got, source.Status, want)
 		}
 		if want == kstatus.CurrentStatus {

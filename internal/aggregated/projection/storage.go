@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -51,7 +50,11 @@ func (s signingStorage) Create(ctx context.Context, key string, obj, out runtime
 	if err := s.prepareWrite(ctx, source, &appsv1.DaemonSet{}); err != nil {
 		return err
 	}
-	return s.Interface.Create(ctx, key, source, out, ttl)
+	if err := s.Interface.Create(ctx, key, source, out, ttl); err != nil {
+		return err
+	}
+	requestStateFrom(ctx).noteWrite(s.Interface, key, out.(*appsv1.DaemonSet))
+	return nil
 }
 
 // GuaranteedUpdate implements storage.Interface.
@@ -89,6 +92,7 @@ func controllerWrite(source, old *appsv1.DaemonSet) *appsv1.DaemonSet {
 	if old.DeletionTimestamp != nil && !slices.Contains(source.Finalizers, finalizer) {
 		removeFinalizer(old)
 	}
+	shrinkToFit(old)
 	return old
 }
 
@@ -97,7 +101,7 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	deleting := source.DeletionTimestamp != nil
 	adopting := requestsAdoption(source, old)
 	if !s.namespaces.has(source.Namespace) {
-		if !deleting && (source.Generation != old.Generation || adopting) {
+		if !deleting && (source.Generation != old.Generation || adopting || hasOtherController(source)) {
 			setNotEnabled(source)
 		}
 		return nil
@@ -108,24 +112,16 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 		return err
 	}
 	changed := before != after || !s.key.sameAnnotations(source, old)
-	if deservesRetry(ctx, old) || (!deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil)) {
+	if !deleting && (changed || adopting || findCondition(&source.Status, conditionReady) == nil) {
 		setPending(&source.Status)
 	}
 	if changed && !apiequality.Semantic.DeepEqual(source.Spec.Template, old.Spec.Template) {
 		source.Status.UpdatedNumberScheduled = 0
 	}
-	return s.updateRecord(ctx, source, old, changed)
-}
-
-// minRetryInterval limits the retries that a client can cause by repeating a write.
-const minRetryInterval = 5 * time.Second
-
-// deservesRetry reports whether the request's dry run has shown that a stored refusal no longer applies. A change of the status then
-// ends the controller's backoff.
-func deservesRetry(ctx context.Context, stored *appsv1.DaemonSet) bool {
-	_, accepted := requestStateFrom(ctx).accepted.Load(stored.Name)
-	ready := findCondition(&stored.Status, conditionReady)
-	return accepted && ready != nil && ready.Reason == reasonCopyFailed && time.Since(ready.LastTransitionTime.Time) >= minRetryInterval
+	if err := s.updateRecord(ctx, source, old, changed); err != nil {
+		return err
+	}
+	return checkRoom(source, old)
 }
 
 // updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty. changed

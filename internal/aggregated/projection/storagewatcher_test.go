@@ -51,7 +51,7 @@ func TestStorageWatcherOutlastsFailures(t *testing.T) {
 		var got []string
 		watcher := storageWatcher{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
 		watcher.run(ctx, func(_ watch.EventType, source *appsv1.DaemonSet) {
-			if needsCleanup(source) {
+			if hasFinalizer(source) {
 				got = append(got, cache.MetaObjectToName(source).String())
 			}
 		})

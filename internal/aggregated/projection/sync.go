@@ -15,14 +15,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// replacementPeriod is how long a name conflict of a new source does not count as stalled. When the apiVersion in a manifest
-// changes, deployment tools create the source first, and then delete the native DaemonSet that it replaces.
-const replacementPeriod = 10 * time.Second
-
 // conflictPeriod is how long conflicts count as routine. Behind a slow webhook, the status writes of a rollout can cause them without end.
 const conflictPeriod = 8 * time.Second
-
-const changesTooFast = "the native DaemonSet changes faster than the cluster admits a write to it"
 
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	source, err := c.sources.get(ctx, name)
@@ -32,8 +26,6 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	case source == nil:
 		c.confirmedCopies.Delete(name)
 		return c.reportMissingSource(ctx, name)
-	case !c.namespaces.has(name.Namespace):
-		return syncDisabled(ctx, c.sources, source)
 	case source.DeletionTimestamp != nil:
 		c.confirmedCopies.Delete(name)
 		return c.finalize(ctx, source)
@@ -58,10 +50,6 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	}
 	if o.stalled {
 		c.confirmedCopies.Delete(name)
-	}
-	if left := time.Until(source.CreationTimestamp.Add(replacementPeriod)); left > 0 && o.reason == reasonNameConflict {
-		o.stalled = false
-		c.queue.AddAfter(name, left)
 	}
 	return c.report(ctx, source, source.DeepCopy(), *o)
 }
@@ -173,7 +161,7 @@ func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.
 		if time.Since(last.since) < conflictPeriod {
 			return err
 		}
-		err = fmt.Errorf("%s: %w", changesTooFast, err)
+		err = fmt.Errorf("the native DaemonSet changes faster than the cluster admits a write to it: %w", err)
 	}
 	reportErr := c.report(ctx, source, desired, copyFailed(err))
 	last.version = source.ResourceVersion
@@ -184,9 +172,6 @@ func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.
 // reportMissingSource emits an Event for a native copy whose source DaemonSet does not exist. The copy is never deleted, because
 // Pinnace's etcd may have been emptied or restored from a backup.
 func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectName) error {
-	if !c.namespaces.has(name.Namespace) {
-		return nil
-	}
 	native, err := c.getNative(ctx, name.Namespace, name.Name)
 	// Forbidden means that the RoleBinding was deleted, usually with its namespace.
 	if err != nil && !apierrors.IsForbidden(err) {

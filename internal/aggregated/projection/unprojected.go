@@ -5,83 +5,105 @@ package projection
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apiserver/pkg/admission"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Outside the enabled namespaces, a user's own controller may run a DaemonSet. Pinnace says that it is stalled, so that no
+// Outside the enabled namespaces, a user's own controller may run a DaemonSet. Pinnace says that it is not ready, so that no
 // deployment tool reports a success, but only until such a controller writes the status.
+
+// takeoverPeriod is how long a new DaemonSet is not stalled. A release may install the controller together with it.
+const takeoverPeriod = 30 * time.Second
+
+const notListed = "its namespace is no longer listed in Pinnace's --daemonset-namespaces"
 
 // setNotEnabled sets the conditions of a source whose namespace is not enabled.
 func setNotEnabled(source *appsv1.DaemonSet) {
-	if hasOtherController(&source.Status) {
-		withdrawVerdict(&source.Status)
+	if hasOtherController(source) {
+		source.Status.Conditions = slices.DeleteFunc(source.Status.Conditions, func(c appsv1.DaemonSetCondition) bool {
+			// A former source keeps Projected, by which its privileged containers stay valid.
+			return saysNotEnabled(c) && (c.Type != conditionProjected || !isFormer(source))
+		})
 		return
 	}
-	setOutcome(source, namespaceNotEnabled())
+	o := namespaceNotEnabled()
+	o.stalled = isFormer(source) || time.Since(source.CreationTimestamp.Time) >= takeoverPeriod
+	setOutcome(source, o)
 	clearProgress(source)
 }
 
-func hasOtherController(status *appsv1.DaemonSetStatus) bool {
-	projected := findCondition(status, conditionProjected)
-	if projected != nil && projected.Reason != reasonNamespaceNotEnabled {
+func hasOtherController(source *appsv1.DaemonSet) bool {
+	status := source.Status
+	projected := findCondition(&status, conditionProjected)
+	if (projected == nil && isFormer(source) && isPending(&status)) || (projected != nil && projected.Reason != reasonNamespaceNotEnabled) {
 		return false // the status is from the time when the namespace was enabled
 	}
-	if len(status.Conditions) == 0 {
-		return !apiequality.Semantic.DeepEqual(status, &appsv1.DaemonSetStatus{}) // Pinnace writes no counters without conditions
+	// A controller that has replaced the whole list would do so again after each of Pinnace's writes.
+	if slices.ContainsFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool {
+		return !saysNotEnabled(c) && (c.Type == conditionReady || c.Type == conditionStalled || projected == nil)
+	}) {
+		return true
 	}
-	return status.ObservedGeneration != 0 || slices.ContainsFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool {
-		// A controller that has replaced the whole list would do so again after each of Pinnace's writes.
-		return !isOwnVerdict(c) && (c.Type == conditionReady || c.Type == conditionStalled || projected == nil)
-	})
+	if projected != nil && isFormer(source) {
+		return status.ObservedGeneration != 0 // the other counters are the copy's last ones
+	}
+	status.Conditions = nil
+	return !apiequality.Semantic.DeepEqual(status, appsv1.DaemonSetStatus{})
 }
 
-// isOwnVerdict also checks the status, because a patch can change it and leave the reason.
-func isOwnVerdict(c appsv1.DaemonSetCondition) bool {
-	negative := (c.Type == conditionReady && c.Status == corev1.ConditionFalse) || (c.Type == conditionStalled && c.Status == corev1.ConditionTrue)
-	return negative && (c.Reason == reasonNamespaceNotEnabled || c.Message == pendingMessage)
+// saysNotEnabled reports whether setNotEnabled has written a condition. A patch can change the status and leave the reason.
+func saysNotEnabled(c appsv1.DaemonSetCondition) bool {
+	return c.Reason == reasonNamespaceNotEnabled && (c.Status == corev1.ConditionTrue) == (c.Type == conditionStalled)
 }
 
-func withdrawVerdict(status *appsv1.DaemonSetStatus) {
-	status.Conditions = slices.DeleteFunc(status.Conditions, isOwnVerdict)
+// isFormer reports whether a source was written while its namespace was enabled.
+func isFormer(source *appsv1.DaemonSet) bool {
+	return metav1.HasAnnotation(source.ObjectMeta, recordAnnotation)
 }
 
-// wasProjected reports whether a source, which may be nil, was written while its namespace was enabled.
-func wasProjected(source *appsv1.DaemonSet) bool {
+// hasFinalizer reports whether a source, which may be nil, has Pinnace's finalizer.
+func hasFinalizer(source *appsv1.DaemonSet) bool {
 	return source != nil && slices.Contains(source.Finalizers, finalizer)
 }
 
-// saysNotEnabled reports whether setNotEnabled has written a condition.
-func saysNotEnabled(c appsv1.DaemonSetCondition) bool {
-	return isOwnVerdict(c) || (c.Type == conditionProjected && c.Reason == reasonNamespaceNotEnabled)
+// mayStillRun reports whether a source, which may be nil, has had a copy. Pinnace may have neither the key nor a RoleBinding to check.
+func mayStillRun(source *appsv1.DaemonSet) bool {
+	return hasFinalizer(source) && unverifiedRecord(source.Annotations[recordAnnotation]).mayHaveCopy()
 }
 
-// formerSources is the admission of a server without projection. That server follows no status, so the other controller's own
-// write must remove the conditions that an earlier configuration has left.
-type formerSources struct{}
-
-// Handles implements admission.Interface.
-func (formerSources) Handles(operation admission.Operation) bool {
-	return operation == admission.Update || operation == admission.Delete
-}
-
-// Admit implements admission.MutationInterface.
-func (formerSources) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	if source, ok := a.GetObject().(*appsv1.DaemonSet); ok && a.GetSubresource() == "status" && hasOtherController(&source.Status) {
-		withdrawVerdict(&source.Status)
+// unprojectedWrite judges a write in a namespace that is not enabled. old is nil for a creation.
+func (v verdict) unprojectedWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
+	if mayStillRun(old) {
+		if !hasSameContent(source, old) {
+			return v.forbidden(source, "the change would not reach its pods, because "+notListed+
+				`. Enable the namespace again, or delete this DaemonSet with "--cascade=orphan" and change the native one`)
+		}
+		if !hasFinalizer(source) {
+			warnOfRemovedFinalizer(ctx, source.Name)
+		}
+		return nil
+	}
+	if old == nil || (!hasOtherController(source) && (source.Generation != old.Generation || requestsAdoption(source, old))) {
+		warnNotProjected(ctx, namespaceNotEnabled().message)
 	}
 	return nil
 }
 
-// Validate implements admission.ValidationInterface. It warns that a write no longer reaches the pods.
-func (formerSources) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	if old, _ := a.GetOldObject().(*appsv1.DaemonSet); wasProjected(old) {
-		source, _ := a.GetObject().(*appsv1.DaemonSet)
-		warnNotEnabled(ctx, source, old)
+// unprojectedDeletion judges a deletion in a namespace that is not enabled.
+func (v verdict) unprojectedDeletion(ctx context.Context, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
+	if !mayStillRun(source) {
+		return nil
 	}
+	if policy != metav1.DeletePropagationOrphan && source.DeletionTimestamp == nil {
+		return v.forbidden(source, "its pods would keep running, because "+notListed+
+			`. Enable the namespace again, or delete this DaemonSet with "--cascade=orphan", and then the native one`)
+	}
+	warn(ctx, fmt.Sprintf("if there is a native DaemonSet %q, it and its pods keep running, because %s", source.Name, notListed))
 	return nil
 }

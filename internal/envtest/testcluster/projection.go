@@ -35,10 +35,6 @@ func (c *Cluster) unprojected(ctx context.Context, client kubernetes.Interface) 
 	}
 	for _, source := range sources.Items {
 		name := fmt.Sprintf("DaemonSet.%s %s/%s", group, source.Namespace, source.Name)
-		// A server without projection writes no status, but the test's own controller may have.
-		if len(c.aggregated.DaemonSetNamespaces) == 0 && source.Status.ObservedGeneration == 0 && len(source.Status.Conditions) == 0 {
-			findings = append(findings, finding{name, "not projected", "This DaemonSet is only stored. To run its pods, add --daemonset-namespaces=" + source.Namespace + "."})
-		}
 		for _, condition := range source.Status.Conditions {
 			if condition.Type == privileged.ConditionProjected && condition.Status == corev1.ConditionFalse {
 				findings = append(findings, finding{name, "not projected", condition.Message})

@@ -14,7 +14,7 @@ import (
 
 // Difference is one mismatch between two responses.
 type Difference struct {
-	// Path locates the mismatch: "code", "header", "format", "failure", "text", or a JSON pointer into the body. If the
+	// Path locates the mismatch: "code", "header", "format", "failure", "text", "only stored", or a JSON pointer into the body. If the
 	// body has several documents, the pointer is prefixed with the document's index.
 	Path         string
 	Theirs, Ours string
@@ -143,6 +143,7 @@ func compareResponses(theirs, ours Response) []Difference {
 	note("code", strconv.Itoa(theirs.Code), strconv.Itoa(ours.Code))
 	note("failure", theirs.Failure, ours.Failure)
 	out = append(out, compareHeaders(theirs.Header, ours.Header)...)
+	note("only stored", strconv.FormatBool(theirs.onlyStored), strconv.FormatBool(ours.onlyStored))
 	note("format", theirs.Format, ours.Format)
 	note("text", theirs.Text, ours.Text)
 	for i := range max(len(theirs.Documents), len(ours.Documents)) {

@@ -56,6 +56,8 @@ type Response struct {
 	Text      string
 	// Failure explains why no complete response was received.
 	Failure string
+	// onlyStored is true if the Renaming has removed the warning or the conditions of a DaemonSet that is not projected.
+	onlyStored bool
 }
 
 const (

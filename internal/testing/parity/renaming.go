@@ -6,6 +6,7 @@ package parity
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -146,6 +147,7 @@ func (r *Renaming) restore(a *Response) {
 	if r == nil {
 		return
 	}
+	a.removeOnlyStored()
 	a.Text = r.toNative.Replace(a.Text)
 	for i := range a.Header {
 		a.Header[i] = r.toNative.Replace(a.Header[i])
@@ -160,6 +162,33 @@ func (r *Renaming) restore(a *Response) {
 		document.replace(r.toNative.Replace)
 		document.eachGroupList(func(groups *Value) {
 			slices.SortStableFunc(groups.Items, func(a, b *Value) int { return cmp.Compare(nativeOrder(a), nativeOrder(b)) })
+		})
+	}
+}
+
+// removeOnlyStored turns the marks of a DaemonSet that is not projected into one difference. They would otherwise shift the other
+// conditions, and return in the requests that are built from a response.
+func (r *Response) removeOnlyStored() {
+	r.Header = slices.DeleteFunc(r.Header, func(line string) bool {
+		marked := strings.HasPrefix(line, `Warning: 299 - "not projected: This DaemonSet is only stored`)
+		r.onlyStored = r.onlyStored || marked
+		return marked
+	})
+	// Some errors quote the whole patched object.
+	const quoted = `\\+"conditions\\+":\[[^\]]*NamespaceNotEnabled[^\]]*\]`
+	inMessage := regexp.MustCompile("," + quoted + "|" + quoted + ",")
+	for _, document := range r.Documents {
+		if document.Field("kind").orEmpty() == "Status" {
+			document.replace(func(text string) string { return inMessage.ReplaceAllString(text, "") })
+		}
+		document.eachObject(func(status *Value) {
+			conditions := status.Field("conditions")
+			before := len(conditions.list())
+			keep(conditions, func(c *Value) bool { return c.Field("reason").orEmpty() != "NamespaceNotEnabled" })
+			if len(conditions.list()) < before {
+				r.onlyStored = true
+				status.keepMembers(func(key string) bool { return key != "conditions" || len(conditions.Items) > 0 })
+			}
 		})
 	}
 }

@@ -44,7 +44,7 @@ func TestAggregatedFlags(t *testing.T) {
 			"authentication-token-webhook-cache-ttl=10s", "authentication-tolerate-lookup-failure=false",
 			"authorization-always-allow-paths=[/healthz,/readyz,/livez]", "authorization-webhook-cache-authorized-ttl=10s",
 			"authorization-webhook-cache-unauthorized-ttl=10s",
-			"daemonset-namespaces=[]", "daemonset-recommended-labels=false", "kubeconfig=", "service=pinnace-system/pinnace", "serving-secret=pinnace-serving",
+			"daemonset-exempt-webhooks=[]", "daemonset-namespaces=[]", "daemonset-recommended-labels=false", "kubeconfig=", "service=pinnace-system/pinnace", "serving-secret=pinnace-serving",
 		},
 		"Serving": {"bind-address=0.0.0.0", "disable-http2-serving=false", "shutdown-delay-duration=10s"},
 	}

@@ -74,6 +74,8 @@ type Options struct {
 
 	// DaemonSetRecommendedLabels makes the native copies of those DaemonSets keep the labels app.kubernetes.io/instance and managed-by.
 	DaemonSetRecommendedLabels bool
+	// DaemonSetExemptWebhooks names the validating webhooks that are not asked about those copies in their authors' names.
+	DaemonSetExemptWebhooks []string
 	// EventTTL is how long Events are retained after their last change, in whole seconds. 0 retains them indefinitely. It
 	// also applies to transient kinds that set no TTL of their own.
 	EventTTL time.Duration

@@ -24,8 +24,10 @@ import (
 const (
 	projectionPrefix = "projection.pinnace.dev/"
 	adoptPatch       = `{metadata: {annotations: {` + projectionPrefix + `adopt: "true"}}}`
+	adopting         = `annotations: {` + projectionPrefix + `adopt: "true"}`
+	exportedRecord   = `annotations: {` + projectionPrefix + `record: exported}`
 	// Projection is enabled for the namespace "unbound", but that namespace has no RoleBinding for Pinnace.
-	enableProjection = "--daemonset-namespaces=agents,demo,recreated,unbound,deleted-enabled,deleted-disabled,deleted-uninstalled"
+	enableProjection = "--daemonset-namespaces=agents,demo,webhooks,revoked,recreated,unbound,deleted-enabled,deleted-disabled,deleted-uninstalled"
 	projectionEtcd   = "/pinnace"
 )
 
@@ -33,7 +35,9 @@ const (
 // only the permissions from the manifests.
 type projectionCluster struct {
 	*kube.Cluster
-	admin             *rest.Config
+	admin *rest.Config
+	// developer may write both kinds in every namespace, and is subject to the policies about its group.
+	developer         *rest.Config
 	pinnaceKubeconfig string
 	// auditLog is the path of the audit log that records Pinnace's writes to native DaemonSets.
 	auditLog string
@@ -55,7 +59,8 @@ rules:
   verbs: [create, update]
   resources: [{group: apps}]
 `), 0o600))
-	c.Cluster = &kube.Cluster{Args: kube.KubeadmArgs("--shutdown-send-retry-after=true", "--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
+	c.Cluster = &kube.Cluster{Args: kube.KubeadmArgs("--shutdown-send-retry-after=true", "--feature-gates=ContainerStopSignals=true",
+		"--audit-policy-file="+policy, "--audit-log-path="+c.auditLog)}
 	require.NoError(t, c.Start(t.Context()))
 	t.Cleanup(func() { require.NoError(t, c.Stop(cleanupContext(t))) })
 	var err error
@@ -65,7 +70,7 @@ rules:
 	require.NoError(t, err)
 	t.Cleanup(stopNodes)
 
-	for _, name := range []string{"pinnace-system", "agents", "recreated", "unbound", "unlisted", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+	for _, name := range []string{"pinnace-system", "agents", "webhooks", "revoked", "recreated", "unbound", "unlisted", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
 		mustSend(t, c.admin, call{method: http.MethodPost, path: "/api/v1/namespaces",
 			body: "{metadata: {name: " + name + ", labels: {pod-security.kubernetes.io/enforce: baseline}}}"})
 	}
@@ -76,7 +81,7 @@ rules:
 	rbac := string(manifest)
 	documents := strings.Split(rbac, "---")
 	binding := documents[len(documents)-1]
-	for _, name := range []string{"agents", "recreated", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
+	for _, name := range []string{"agents", "webhooks", "revoked", "recreated", "deleted-enabled", "deleted-disabled", "deleted-uninstalled"} {
 		rbac += "---" + strings.Replace(binding, "demo", name, 1)
 	}
 	args := []string{"create", "--validate=false", "-f", "-", "-f", "testdata/projection-policies.yaml"}
@@ -89,6 +94,9 @@ rules:
 	require.NoError(t, err)
 	require.NoError(t, kube.WriteKubeconfig(c.pinnaceKubeconfig, token))
 	c.awaitPermission(t, token, "{group: apiregistration.k8s.io, resource: apiservices, verb: get, name: v1.apps.pinnace.dev}")
+	c.developer, err = c.User("dev", "developers")
+	require.NoError(t, err)
+	c.awaitPermission(t, c.developer, "{group: apps, resource: daemonsets, verb: create, namespace: demo}")
 	return c
 }
 
@@ -116,12 +124,7 @@ func (c *projectionCluster) startControllers(t *testing.T) {
 // followManual runs the first sh block after a heading of docs/operations/daemonsets.md, with pairs of old and new text replaced.
 func (c *projectionCluster) followManual(t *testing.T, heading string, replacements ...string) {
 	t.Helper()
-	c.followPage(t, "operations/daemonsets.md", heading, replacements...)
-}
-
-func (c *projectionCluster) followPage(t *testing.T, path, heading string, replacements ...string) {
-	t.Helper()
-	page, err := os.ReadFile("../../../docs/" + path)
+	page, err := os.ReadFile("../../../docs/operations/daemonsets.md")
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "# "+heading+"\n")
 	_, script, found := strings.Cut(section, "```sh\n")
@@ -276,7 +279,17 @@ func (d daemonSetRef) get() *appsv1.DaemonSet {
 
 func (d daemonSetRef) create(metadata string) {
 	d.t.Helper()
-	d.do(call{method: http.MethodPost, path: d.collection(), body: d.manifest(metadata)})
+	d.do(d.createCall(metadata))
+}
+
+// restore creates d as a backup tool would, which Pinnace stores despite a name conflict or a missing RoleBinding.
+func (d daemonSetRef) restore() {
+	d.t.Helper()
+	d.create(exportedRecord)
+}
+
+func (d daemonSetRef) createCall(metadata string) call {
+	return call{method: http.MethodPost, path: d.collection(), body: d.manifest(metadata)}
 }
 
 func (d daemonSetRef) start() {
@@ -295,9 +308,13 @@ func (d daemonSetRef) patch(body string) reply {
 	return d.do(d.patchCall("", body))
 }
 
+func (d daemonSetRef) imageCall(image string) call {
+	return d.patchCall("", `{spec: {template: {spec: {containers: [{name: agent, image: "`+image+`"}]}}}}`)
+}
+
 func (d daemonSetRef) setImage(image string) {
 	d.t.Helper()
-	d.patch(`{spec: {template: {spec: {containers: [{name: agent, image: "` + image + `"}]}}}}`)
+	d.do(d.imageCall(image))
 }
 
 func (d daemonSetRef) delete(policy string) {
@@ -309,6 +326,13 @@ func (d daemonSetRef) delete(policy string) {
 func (d daemonSetRef) remove() {
 	d.t.Helper()
 	d.delete("Background")
+	d.cluster.awaitGone(d.t, d.path())
+}
+
+// orphan deletes the DaemonSet without its pods, and waits until it is gone.
+func (d daemonSetRef) orphan() {
+	d.t.Helper()
+	d.delete("Orphan")
 	d.cluster.awaitGone(d.t, d.path())
 }
 

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -57,18 +56,31 @@ func testHelmWait(t *testing.T, source daemonSetRef) {
 		d.awaitPods(2, 2, finished)
 		d.expect("agent:2", 4)
 		d.expectRunning("agent:2")
-
+		d.expectFailedDeployment("agent:latest", "pin the image")
+		d.expect("agent:2", 4)
 	}
 	source.in("unlisted").expectFailedDeployment("agent:1", "status: Failed, message: This DaemonSet is only stored")
 }
 
-// Helm creates the source before it deletes the native DaemonSet. That conflict must not end its wait.
+// Helm creates the source before it deletes the native DaemonSet, so a refusal keeps the pods.
 func testHelmReplacingNative(t *testing.T, source daemonSetRef) {
 	source = source.in("demo")
-	require.NoError(t, source.native().deploy("agent:1"))
-	require.NoError(t, source.deploy("agent:2"))
-	source.native().await("the copy", func(ds *appsv1.DaemonSet) bool { return ds.Labels[projectionPrefix+"source-uid"] != "" })
-	source.expectVerdict(source.get(), finished)
+	native := source.native()
+	require.NoError(t, native.deploy("agent:1"))
+	pods := source.podUIDs()
+	source.expectFailedDeployment("agent:1", "already exists")
+	source.expectAbsent()
+	native.expect("agent:1", 1)
+
+	// Without helm.sh/resource-policy, Helm tries to delete the native DaemonSet, which is a copy by then.
+	_, err := helm(t.Context(), source.cluster.Cluster, nil, "upgrade", source.name, "testdata/agent-chart", "--namespace=demo",
+		"--set=adopt=true,image=agent:1,group="+source.group)
+	if err == nil || !strings.Contains(err.Error(), "is a copy") {
+		t.Errorf("got error %v, want the refusal of the policy for copies", err)
+	}
+	source.awaitRollout()
+	native.expect("agent:1", 1)
+	source.expectPods(pods)
 }
 
 func (d daemonSetRef) helm(args ...string) {
@@ -85,9 +97,8 @@ func testHelmMovingRelease(t *testing.T, source daemonSetRef) {
 	pods := source.podUIDs()
 	move := func(image string) {
 		native.patch("{metadata: {annotations: {helm.sh/resource-policy: keep}}}")
-		source.helm("upgrade", source.name, "testdata/agent-chart", "--set=group="+source.group+",image="+image)
-		source.patch(adoptPatch)
-		source.awaitRollout()
+		source.helm("upgrade", source.name, "testdata/agent-chart", "--wait", "--rollback-on-failure", "--set=adopt=true,group="+source.group+",image="+image)
+		source.expectVerdict(source.get(), finished)
 	}
 	move("agent:1")
 

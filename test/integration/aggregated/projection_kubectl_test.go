@@ -98,9 +98,9 @@ func (d daemonSetRef) awaitCopyPolicy() {
 	native := d.native()
 	require.Eventually(d.t, func() error {
 		update := send(d.t, d.cluster.admin, native.patchCall("?dryRun=All", "{spec: {revisionHistoryLimit: 1}}"))
-		deletion := native.do(call{method: http.MethodDelete, path: native.path() + "?dryRun=All"})
-		if warning := deletion.header.Get("Warning"); update.code != http.StatusForbidden || !strings.Contains(warning, "recreates it") {
-			return fmt.Errorf("an update got %d, and a deletion the warning %q", update.code, warning)
+		deletion := send(d.t, d.cluster.admin, native.deleteCall(dryRun))
+		if update.code != http.StatusForbidden || deletion.code != http.StatusForbidden {
+			return fmt.Errorf("an update got %d, and a deletion %d", update.code, deletion.code)
 		}
 		return nil
 	})
@@ -126,6 +126,9 @@ func testCopyPolicy(t *testing.T, source daemonSetRef) {
 		if out, err := c.tryKubectl(t, "", strings.Fields(command+" -n=demo")...); err == nil || !strings.Contains(out, want) {
 			t.Errorf("kubectl %s: %v, %s; want an error with %q", command, err, out, want)
 		}
+	}
+	if out, err := c.tryKubectl(t, "", "delete", "-n=demo", "ds/guarded"); err == nil || !strings.Contains(out, "If that is gone, first detach the copy") {
+		t.Errorf("kubectl delete: %v, %s; want an error that says how to detach the copy", err, out)
 	}
 	native.patch("{metadata: {annotations: {note: x}}}")
 	source.sync()

@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
-// lifeCycleTests wait for slow webhooks. Fewer than eight of their requests wait at once, so that all may wait long.
+// lifeCycleTests wait for slow webhooks.
 func lifeCycleTests() map[string]func(*testing.T, daemonSetRef) {
 	return map[string]func(*testing.T, daemonSetRef){
 		"collection":     testDeletingCollection,
@@ -29,7 +29,7 @@ func lifeCycleTests() map[string]func(*testing.T, daemonSetRef) {
 		"held":           testDeletionsThatDoNotWait,
 		"orphan-later":   testOrphaningAHeldDaemonSet,
 		"slow-verdict":   testSlowVerdict,
-		"corrected":      testCorrectedPolicy,
+		"no-verdict":     testNoVerdict,
 		"churning":       testRollbackDuringRollout,
 		"varying":        testVaryingRefusal,
 	}
@@ -58,7 +58,8 @@ func testRemovingLastFinalizer(_ *testing.T, source daemonSetRef) {
 		d.awaitPods(2, 2, finished)
 		d.expectWarnings(d.deleteCall(""))
 		if d.group == renamedApps {
-			d.expectWarnings(d.patchCall("", "{spec: {minReadySeconds: 1}}"), "is being deleted")
+			d.expectError(d.cluster.admin, d.patchCall("", "{spec: {minReadySeconds: 1}}"), http.StatusForbidden, "is being deleted")
+			d.expectWarnings(d.patchCall("", "{metadata: {labels: {a: b}}}"))
 			d.expectWarnings(d.patchCall("/status", "{status: {numberReady: 1}}"))
 		}
 		d.expectWarnings(call{method: http.MethodPatch, path: d.path(), contentType: "application/json-patch+json",
@@ -67,7 +68,7 @@ func testRemovingLastFinalizer(_ *testing.T, source daemonSetRef) {
 	}
 }
 
-// A native DaemonSet outlasts these deletions too. A response that waited would end with a warning.
+// A native DaemonSet outlasts these deletions too. A response that waited would end with a timeout.
 func testDeletionsThatDoNotWait(_ *testing.T, source daemonSetRef) {
 	source.start()
 	source.native().patch("{metadata: {finalizers: [example.com/hold]}}")
@@ -99,45 +100,34 @@ func testOrphaningAHeldDaemonSet(t *testing.T, source daemonSetRef) {
 	}
 }
 
+// Each verdict waits twice for the webhook. The update comes while the controller is still creating the copy.
 func testSlowVerdict(_ *testing.T, source daemonSetRef) {
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		switch request.Operation {
-		case admissionv1.Update:
-			return 10 * time.Second, &metav1.Status{Message: "too late", Code: http.StatusConflict}
-		case admissionv1.Delete:
-			return 9 * time.Second, nil
-		default:
-			return 4 * time.Second, nil
+		if bytes.Contains(request.Object.Raw, []byte("minReadySeconds")) {
+			return 9 * time.Second, &metav1.Status{Message: "too late", Code: http.StatusConflict}
 		}
+		return 9 * time.Second, nil
 	})
 	source.expectWarnings(source.applyCall(source.manifest("")))
+	source.expectError(source.cluster.admin, source.patchCall("", "{spec: {minReadySeconds: 1}}"), http.StatusConflict, "too late")
 	source.awaitRollout()
-	source.expectWarnings(source.patchCall(dryRun, "{spec: {minReadySeconds: 1}}"), "too late")
 	source.expectWarnings(source.deleteCall(""))
 	source.expectAbsent()
 }
 
-func testCorrectedPolicy(t *testing.T, source daemonSetRef) {
-	var corrected atomic.Bool
-	var attempts atomic.Int32
-	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		if corrected.Load() {
-			return 0, nil
+func testNoVerdict(t *testing.T, source daemonSetRef) {
+	// Only Pinnace's own call outlasts the request, and the webhook fails open.
+	source.addNamedWebhook("slow.example.com", "Ignore", func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if request.UserInfo.Username == "dev" {
+			return time.Minute, &metav1.Status{Message: "too late"}
 		}
-		attempts.Add(1)
-		return 0, &metav1.Status{Message: "unknown registry"}
+		return 0, nil
 	})
-	apply := source.applyCall(source.manifest(""))
-	source.expectWarnings(apply, "unknown registry")
-	source.expectWarnings(apply, "unknown registry")
-	require.Until(t, "a long backoff", func() bool { return attempts.Load() >= 12 })
-	corrected.Store(true)
-	a := source.do(apply)
-	// The change of the status ends the backoff.
-	if warning := a.header.Get("Warning"); warning != "" || bytes.Count(a.raw, []byte(`"reason":"CopyFailed"`)) > 1 {
-		t.Errorf("got the warning %q, want none, and a pending source: %s", warning, a.raw)
+	a := send(t, source.cluster.developer, creation(source.collection()+"?timeout=10s", source.manifest("")))
+	if a.code != http.StatusTooManyRequests || a.header.Get("Retry-After") == "" {
+		t.Errorf("got %d with Retry-After %q, want 429 with one: %s", a.code, a.header.Get("Retry-After"), a.raw)
 	}
-	source.awaitRollout()
+	source.expectAbsent()
 }
 
 // The copy's status changes during each call of the webhook, so that every update conflicts.
@@ -164,6 +154,9 @@ func testRollbackDuringRollout(t *testing.T, source daemonSetRef) {
 func testVaryingRefusal(t *testing.T, source daemonSetRef) {
 	attempts := make(chan time.Time, 1000)
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if *request.DryRun {
+			return 0, nil
+		}
 		attempts <- time.Now()
 		return 0, &metav1.Status{Message: "refused in request " + string(request.UID)}
 	})
@@ -194,8 +187,8 @@ func (c *projectionCluster) testWithoutLeader(t *testing.T) {
 		return fmt.Sprintf("ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: %s, uid: %q}]", owner, uid)
 	}
 	changed.setImage("agent:3")
-	deleted.expectWarnings(deleted.deleteCall(""), "is still being deleted")
-	deleted.expectWarnings(deleted.applyCall(deleted.manifest("")), "does not reach its pods")
+	deleted.expectError(c.admin, deleted.deleteCall("?timeout=10s"), http.StatusGatewayTimeout, "is stored and goes on")
+	deleted.expectError(c.admin, deleted.applyCall(deleted.manifest("")), http.StatusForbidden, "is being deleted")
 
 	// More sources than the garbage collector has workers.
 	owner := ownedBy("sources")

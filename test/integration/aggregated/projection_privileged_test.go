@@ -48,7 +48,7 @@ func (c *projectionCluster) testPrivilegedWithoutProjection(t *testing.T) {
 	former.expectPrivilegedRefused(former.patchCall("", "{spec: {minReadySeconds: 1}}"))
 	// Others must still be able to remove their finalizers.
 	former.patch("{metadata: {finalizers: [example.com/hold]}}")
-	former.delete("Background")
+	former.delete("Orphan")
 	former.patch("{metadata: {finalizers: null}}")
 	former.expectAbsent()
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,12 +39,10 @@ func (c *projectionCluster) prepareRestarts(t *testing.T, backup map[string]stri
 	c.source(t, "resurrected").remove()
 
 	c.source(t, "taken-over").in("unlisted").create("")
-	c.source(t, "only-stored").in("unlisted").create("")
 
 	labeled := c.source(t, "instance")
 	labeled.native().awaitPolicy("name an instance")
-	labeled.create("labels: {app.kubernetes.io/instance: a}")
-	labeled.awaitProblem("CopyFailed", "name an instance")
+	labeled.expectError(c.admin, labeled.createCall("labels: {app.kubernetes.io/instance: a}"), http.StatusUnprocessableEntity, "name an instance")
 	relabeled := c.source(t, "relabeled")
 	relabeled.create("labels: {app.kubernetes.io/managed-by: Helm}")
 	relabeled.awaitRollout()
@@ -67,23 +66,38 @@ func (d daemonSetRef) stored() string {
 }
 
 // testDisabled runs Pinnace without --daemonset-namespaces. The server then stores DaemonSets of the renamed group without
-// projection checks, as an older release would. testRestored later checks that those writes do not affect native DaemonSets.
+// projection checks. testRestored later checks that those writes do not affect native DaemonSets.
 func (c *projectionCluster) testDisabled(t *testing.T) {
 	c.serve(t)
+	var waiting sync.WaitGroup
+	defer waiting.Wait()
+	waiting.Go(func() {
+		t.Run("helm", func(t *testing.T) {
+			source := c.source(t, "helm-default")
+			source.expectWarnings(creation(source.collection()+dryRun, source.manifest("")), "runs no pods")
+			source.expectFailedDeployment("agent:1", "status: Failed, message: This DaemonSet is only stored")
+		})
+	})
 	terminating := c.source(t, "agent").in("deleted-disabled")
-	terminating.delete("Background")
 	unprivileged := c.user(t, "get")
 	stored, forged, untouched := c.source(t, "stored"), c.source(t, "forged"), c.source(t, "untouched")
 	created := stored.decode(mustSend(t, unprivileged, call{method: http.MethodPost, path: stored.collection(), body: stored.manifest("")}))
 	mustSend(t, unprivileged, call{method: http.MethodPost, path: forged.collection(), body: forged.manifest(fmt.Sprintf(
 		`finalizers: [%snative-daemonset], annotations: {%[1]sadopt: "true", %[1]srecord: %q}`,
 		projectionPrefix, untouched.get().Annotations[projectionPrefix+"record"]))})
+	mustSend(t, unprivileged, c.source(t, "edited").patchCall("", "{metadata: {finalizers: null}}"))
 	mustSend(t, unprivileged, c.source(t, "edited").patchCall("", "{spec: {template: {spec: {hostPID: true}}}}"))
 
 	c.source(t, "taken-over").in("unlisted").expectStatusKept(readyByOther)
-	c.source(t, "only-stored").in("unlisted").await("no conditions", func(ds *appsv1.DaemonSet) bool { return len(ds.Status.Conditions) == 0 })
-	untouched.expectWarnings(untouched.patchCall(dryRun, "{spec: {minReadySeconds: 1}}"), "only stored")
-	untouched.expectWarnings(untouched.deleteCall(dryRun), "keep running, because the namespace is no longer listed")
+	for _, request := range []call{
+		untouched.imageCall("agent:2"), untouched.patchCall("/status", "{metadata: {labels: {a: b}}}"),
+		{method: http.MethodPut, path: untouched.path(), body: strings.Replace(untouched.manifest(""), "agent:1", "agent:2", 1)},
+		untouched.deleteCall(""), untouched.deleteCall("?propagationPolicy=Foreground"),
+	} {
+		untouched.expectError(c.admin, request, http.StatusForbidden, "its namespace is no longer listed")
+	}
+	untouched.expectWarnings(untouched.patchCall(dryRun, "{}"))
+	untouched.expectWarnings(untouched.deleteCall(dryRun+"&propagationPolicy=Orphan"), "keep running, because its namespace is no longer listed")
 	c.testPrivilegedWithoutProjection(t)
 	c.deleteNamespace(t, terminating.namespace)
 	untouched.awaitProblem("NamespaceNotEnabled", "")
@@ -91,11 +105,13 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 		t.Errorf("doctor reports %+v, want a copy that still runs", found)
 	}
 	untouched.native().expect("agent:1", 1)
-	if diff := cmp.Diff(created, stored.get()); diff != "" || len(created.Finalizers) > 0 || len(created.Annotations) != 1 {
-		t.Errorf("without --daemonset-namespaces, a new DaemonSet was modified: %v\n%s", created.ObjectMeta, diff)
+	if len(created.Finalizers) > 0 || len(created.Annotations) != 1 {
+		t.Errorf("without --daemonset-namespaces, a new DaemonSet was signed: %v", created.ObjectMeta)
 	}
+	stored.expectVerdict(created, inProgress)
+	waiting.Wait()
 	// Delete this DaemonSet last, so that it still has its finalizer when the next server starts.
-	mustSend(t, unprivileged, call{method: http.MethodDelete, path: c.source(t, "deleted-unchecked").path()})
+	mustSend(t, unprivileged, c.source(t, "deleted-unchecked").deleteCall("?propagationPolicy=Orphan"))
 }
 
 // testRestored writes the backup to etcd. It then restarts Pinnace with projection enabled and all admission plugins disabled.
@@ -124,17 +140,21 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 	}
 	c.runAll(t, map[string]func(*testing.T, daemonSetRef){
 		"no-plugins": testProjectionPermissions,
-		"instance":   testRecommendedLabels,
-		"relabeled":  testRecommendedLabels,
-		"stored":     notStarted,
-		"forged":     notStarted,
+		"instance": func(t *testing.T, source daemonSetRef) {
+			source.create("labels: {app.kubernetes.io/instance: a}")
+			testRecommendedLabels(t, source)
+		},
+		"relabeled": testRecommendedLabels,
+		"stored":    notStarted,
+		"forged":    notStarted,
 		"untouched": func(_ *testing.T, source daemonSetRef) {
 			source.awaitRollout()
 			source.native().expect("agent:1", 1)
 		},
 		"edited": func(_ *testing.T, source daemonSetRef) {
 			source.awaitProblem("NotAuthorized", "")
-			source.remove()
+			source.expectError(c.admin, source.deleteCall(""), http.StatusForbidden, "its pods would keep running")
+			source.orphan()
 			source.native().expect("agent:1", 1)
 		},
 		"deleted-unchecked": func(t *testing.T, source daemonSetRef) {
@@ -156,11 +176,15 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:3", 3)
 		},
 		"outdated-deleted": func(_ *testing.T, source daemonSetRef) {
+			source.expectError(c.admin, source.deleteCall(""), http.StatusForbidden, "its pods would keep running")
+			source.patch(adoptPatch)
+			source.awaitRollout()
 			source.remove()
-			source.native().expect("agent:2", 2)
+			source.native().expectAbsent()
 		},
 		"disowned": func(_ *testing.T, source daemonSetRef) {
-			source.remove() // simulates garbage collection after the former owner is deleted
+			// This is what the garbage collector would send if the former owner were gone.
+			source.expectError(c.admin, source.deleteCall(""), http.StatusForbidden, "its pods would keep running")
 			source.native().expect("agent:1", 1)
 		},
 		"resurrected": func(_ *testing.T, source daemonSetRef) {
@@ -178,9 +202,8 @@ func (c *projectionCluster) testEmptyEtcd(t *testing.T) {
 	c.serve(t, enableProjection, "--etcd-prefix=/empty")
 	source.native().awaitEvent("SourceMissing", "daemonsets.apps.pinnace.dev/untouched")
 	source.awaitReported("SourceMissing", doctor.Warning)
-	source.create("")
-	source.awaitProblem("NameConflict", "")
-	source.patch(adoptPatch)
+	source.expectError(c.admin, source.createCall(""), http.StatusConflict, "already exists")
+	source.create(adopting)
 	uid := source.awaitRollout().UID
 	source.native().await("the new owner", func(ds *appsv1.DaemonSet) bool { return ds.Labels[projectionPrefix+"source-uid"] == string(uid) })
 	if diff := cmp.Diff(pods, source.do(call{path: source.podsPath()}).field("items")); diff != "" {

@@ -29,7 +29,7 @@ func TestProjection(t *testing.T) {
 		}
 	}
 	phase("enabled", func(t *testing.T) {
-		c.serve(t, enableProjection)
+		c.serve(t, enableProjection, "--daemonset-exempt-webhooks="+exemptWebhook)
 		c.startControllers(t)
 		c.runAll(t, map[string]func(*testing.T, daemonSetRef){
 			"rollout":            testProjectedRollout,
@@ -68,18 +68,17 @@ func TestProjection(t *testing.T) {
 			"parameters":         testDeletedParameterKind,
 			"claims":             testClaimedCopy,
 			"other-controller":   testOtherController,
+			"rejected":           testRejectedCopy,
+			"warned":             testHostWarnings,
+			"kept":               testDeletionWarnings,
+			"stale":              testFieldsLeftByApplyToCopy,
+			"repaired":           testRepairOfFormerCopy,
 			"prepare":            func(t *testing.T, _ daemonSetRef) { c.prepareRestarts(t, backup) },
 		})
-		// These need the host's verdict, for which only a few requests may wait long.
-		c.runAll(t, map[string]func(*testing.T, daemonSetRef){
-			"rejected": testRejectedCopy,
-			"warned":   testHostWarnings,
-			"kept":     testDeletionWarnings,
-			"stale":    testFieldsLeftByApplyToCopy,
-			"repaired": testRepairOfFormerCopy,
-		})
+		t.Run("refusals", func(t *testing.T) { c.runAll(t, refusalTests()) })
 		t.Run("twins", c.testTwins)
 		t.Run("life cycle", func(t *testing.T) { c.runAll(t, lifeCycleTests()) })
+		t.Run("load", c.testLoad)
 	})
 	phase("without a leader", c.testWithoutLeader)
 	phase("disabled", c.testDisabled)
@@ -193,7 +192,9 @@ func testCopyNameConflict(_ *testing.T, source daemonSetRef) {
 	native := source.native()
 	native.create("")
 	native.setImage("agent:foreign")
-	source.create("")
+	source.expectError(source.cluster.admin, source.createCall(""), http.StatusConflict, projectionPrefix+`adopt: "true"`)
+	source.expectAbsent()
+	source.restore()
 	uid := source.awaitProblem("NameConflict", "adopt=true").UID
 	source.awaitEvent("NameConflict", "does not belong")
 
@@ -203,10 +204,10 @@ func testCopyNameConflict(_ *testing.T, source daemonSetRef) {
 	source.awaitProblem("NameConflict", "")
 	native.patch("{metadata: {annotations: {" + projectionPrefix + "revision: forged}}}")
 	source.awaitProblem("SourceOutdated", "")
-	source.remove()
+	source.orphan()
 	native.expect("agent:foreign", 2)
 
-	source.create("")
+	source.restore()
 	source.awaitProblem("NameConflict", "")
 	source.patch(adoptPatch)
 	source.awaitRollout()
@@ -217,12 +218,10 @@ func testAdoptingOtherSelector(_ *testing.T, source daemonSetRef) {
 	native := source.native()
 	manifest := native.manifest(native.ownedByNamespace())
 	native.do(call{method: http.MethodPost, path: native.collection(), body: strings.ReplaceAll(manifest, "{app:", "{other:")})
-	source.create("")
-	source.expectError(source.cluster.admin, source.patchCall("", adoptPatch), http.StatusBadRequest, "controlled by Namespace")
+	source.expectError(source.cluster.admin, source.createCall(adopting), http.StatusBadRequest, "controlled by Namespace")
 	native.patch("{metadata: {ownerReferences: null}}")
-	source.patch(adoptPatch)
-	source.awaitProblem("CopyFailed", "field is immutable")
-	source.remove()
+	source.expectError(source.cluster.admin, source.createCall(adopting), http.StatusUnprocessableEntity, "field is immutable")
+	source.expectAbsent()
 	native.expect("agent:1", 1)
 }
 
@@ -269,9 +268,7 @@ func testAdoptingOwnedDaemonSet(t *testing.T, source daemonSetRef) {
 	native := source.native()
 	owners := strings.Replace(native.ownedByNamespace(), ", controller: true", "", 1)
 	native.create(owners)
-	source.create("")
-	source.patch(adoptPatch)
-	source.awaitRollout()
+	source.create(adopting)
 	if got := native.get().OwnerReferences; len(got) > 0 {
 		t.Fatalf("the adopted native DaemonSet has the owner references %v, want none", got)
 	}
@@ -389,7 +386,8 @@ func testUnprojectedNamespaces(t *testing.T, source daemonSetRef) {
 	unlisted.native().expectAbsent()
 
 	unbound := source.in("unbound")
-	unbound.create("")
+	unbound.expectError(source.cluster.admin, unbound.createCall(""), http.StatusForbidden, `"system:serviceaccount:pinnace-system:pinnace" cannot get`)
+	unbound.restore()
 	unbound.awaitProblem("CopyFailed", `"system:serviceaccount:pinnace-system:pinnace" cannot get`)
 	unbound.remove()
 }

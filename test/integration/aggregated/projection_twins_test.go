@@ -42,8 +42,10 @@ type twinRun struct {
 	// fields and image are the content of the next manifest. Each bit of fields selects an optional part.
 	fields int
 	image  string
-	// refused is true while the subject's last manifest is one that the host refuses.
-	refused bool
+	// developer makes the tool act as a developer who asks for the host network.
+	developer bool
+	// adopt adds the annotation that adopts the native DaemonSet.
+	adopt bool
 	// protected makes the webhook refuse deletions.
 	protected *atomic.Bool
 }
@@ -60,6 +62,7 @@ func (c *projectionCluster) testTwins(t *testing.T) {
 			r.play()
 		}
 	}
+	tests["twin-requests"] = testTwinRequests
 	c.runAll(t, tests)
 }
 
@@ -114,6 +117,12 @@ func (r *twinRun) manifest(d daemonSetRef) string {
 			manifest = strings.Replace(manifest, part.before, part.text+part.before, 1)
 		}
 	}
+	if r.developer {
+		manifest = strings.Replace(manifest, "containers:", "hostNetwork: true, containers:", 1)
+	}
+	if r.adopt {
+		manifest = strings.Replace(manifest, "}, spec:", adopting+"}, spec:", 1)
+	}
 	converted, err := yaml.JSONToYAML([]byte(manifest))
 	require.NoError(r.t, err)
 	return string(converted)
@@ -143,6 +152,12 @@ func (r *twinRun) uninstall(d daemonSetRef) (string, error) {
 
 func (r *twinRun) run(program string, args ...string) (string, error) {
 	cluster := r.subject.cluster
+	switch {
+	case r.developer && program == "helm":
+		args = append(args, "--kube-as-user=dev", "--kube-as-group=developers")
+	case r.developer:
+		args = append(args, "--as=dev", "--as-group=developers")
+	}
 	cmd := exec.CommandContext(r.t.Context(), program, append(args, "--namespace=demo", "--kubeconfig="+cluster.Kubeconfig())...)
 	cmd.Env = []string{"HOME=" + filepath.Join(cluster.Dir, "home-"+r.tool)}
 	out, err := cmd.CombinedOutput()
@@ -155,7 +170,6 @@ func (r *twinRun) deployBoth(helmFlags ...string) {
 			r.t.Fatalf("deploying %s: %v: %s", d.path(), err, out)
 		}
 	}
-	r.refused = false
 }
 
 func (r *twinRun) edit() {
@@ -170,17 +184,25 @@ func (r *twinRun) invert() {
 	r.deployBoth()
 }
 
+// refuse deploys an image that nobody may use, and then a pod spec that developers may not.
 func (r *twinRun) refuse() {
 	attempt := *r
 	attempt.fields = r.random.Int()
 	attempt.image = "agent:latest"
-	if out, err := attempt.deploy(r.control); err == nil {
-		r.t.Fatalf("the policy admitted the native DaemonSet: %s", out)
+	attempt.expectRefusal(attempt.tryDeploy, "pin the image")
+	attempt.image = r.image
+	attempt.developer = true
+	attempt.expectRefusal(attempt.tryDeploy, "not on the host network")
+}
+
+func (r *twinRun) tryDeploy(d daemonSetRef) (string, error) { return r.deploy(d) }
+
+func (r *twinRun) expectRefusal(step func(daemonSetRef) (string, error), message string) {
+	for _, d := range []daemonSetRef{r.control, r.subject} {
+		if out, err := step(d); err == nil || !strings.Contains(out, message) {
+			r.t.Fatalf("%s: got error %v and the output %q, want a failure with %q", d.path(), err, out, message)
+		}
 	}
-	if out, err := attempt.deploy(r.subject); err != nil || !strings.Contains(out, "pin the image") {
-		r.t.Errorf("got error %v and the output %q, want the host's refusal as a warning", err, out)
-	}
-	r.refused = true
 }
 
 // reinstall uninstalls each DaemonSet, and deploys it again at once.
@@ -194,7 +216,6 @@ func (r *twinRun) reinstall() {
 			r.t.Fatalf("reinstalling %s: %v: %s", d.path(), err, out)
 		}
 	}
-	r.refused = false
 }
 
 // recreate is like reinstall, with the requests of a controller. It leaves the last DaemonSet to the tool.
@@ -211,24 +232,14 @@ func (r *twinRun) recreate() {
 	r.deployBoth()
 }
 
-// protect deletes both DaemonSets while the host refuses that, and then changes them. It follows the warning to keep the pods.
+// protect tries to delete both DaemonSets while the host refuses that, and then changes them. Lifting the rule deletes neither.
 func (r *twinRun) protect() {
 	r.protected.Store(true)
 	defer r.protected.Store(false)
-	r.control.expectError(r.control.cluster.admin, r.control.deleteCall(""), http.StatusBadRequest, "is protected")
-	r.subject.expectWarnings(r.subject.deleteCall(""), "is protected")
-	r.image = fmt.Sprint("agent:", 100+r.random.IntN(100))
-	if out, _ := r.deploy(r.subject); !strings.Contains(out, "does not reach its pods") || !strings.Contains(out, "delete --cascade=orphan") {
-		r.t.Fatalf("a change to a terminating source printed %q, want a warning", out)
-	}
-	uid := r.subject.native().get().UID
-	r.subject.delete("Orphan")
-	r.subject.cluster.awaitGone(r.t, r.subject.path())
-	r.deployBoth()
-	r.subject.patch(adoptPatch)
-	if r.subject.native().get().UID != uid {
-		r.t.Error("the copy was replaced")
-	}
+	r.expectRefusal(func(d daemonSetRef) (string, error) {
+		return r.run(d.cluster.Kubectl(), "delete", "daemonsets."+d.group+"/"+d.name)
+	}, "is protected")
+	r.edit()
 }
 
 func (r *twinRun) restart() {
@@ -240,8 +251,18 @@ func (r *twinRun) restart() {
 func (r *twinRun) moveIn() {
 	r.subject.patch("{metadata: {annotations: {helm.sh/resource-policy: keep}}}")
 	r.subject.group = renamedApps
-	r.deployBoth()
-	r.subject.patch(adoptPatch)
+	r.expectSubjectRefused("already exists")
+	attempt := *r
+	attempt.adopt = true
+	if out, err := attempt.deploy(r.subject); err != nil {
+		r.t.Fatalf("adopting %s: %v: %s", r.subject.path(), err, out)
+	}
+}
+
+func (r *twinRun) expectSubjectRefused(message string) {
+	if out, err := r.deploy(r.subject); err == nil || !strings.Contains(out, message) {
+		r.t.Fatalf("got error %v and the output %q, want a failure with %q", err, out, message)
+	}
 }
 
 // moveOut either orphans the copy, or applies the same manifest to it first. kubectl's server-side apply leaves no tracking key.
@@ -273,12 +294,8 @@ func (r *twinRun) compare() {
 		r.subject.native().expectAbsent()
 		return
 	}
-	switch {
-	case r.subject.group != renamedApps:
-	case !r.refused:
+	if r.subject.group == renamedApps {
 		r.subject.sync()
-	case r.subject.awaitProblem("CopyFailed", "pin the image").Status.UpdatedNumberScheduled != 0:
-		r.t.Error("pods count as updated, although the host refuses the image")
 	}
 	want, got := r.control.get().Spec.Template, r.subject.native().get().Spec.Template
 	got.Labels["app"] = r.control.name

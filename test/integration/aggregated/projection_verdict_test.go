@@ -134,11 +134,12 @@ func testFirstVerdict(t *testing.T, source daemonSetRef) {
 		}
 	}
 	unlisted := apply(source.in("unlisted"), "")
-	source.expectVerdict(source.decode(unlisted), failed)
+	source.expectVerdict(source.decode(unlisted), inProgress) // another controller may still take over
 	expectWarning(unlisted, "not projected: This DaemonSet is only stored")
 
 	source.native().create("")
-	source.expectVerdict(source.decode(apply(source, "")), inProgress)
+	source.expectError(source.cluster.admin, source.applyCall(source.manifest("")), http.StatusConflict, "already exists")
+	source.expectVerdict(source.decode(apply(source, exportedRecord)), inProgress)
 	source.awaitProblem("NameConflict", "")
 	expectWarning(source.patch("{spec: {revisionHistoryLimit: 3}}"), "not projected: A native DaemonSet of this name exists")
 	source.awaitProblem("NameConflict", "")
@@ -159,8 +160,13 @@ func testTerminatingConflict(_ *testing.T, source daemonSetRef) {
 	native := source.native()
 	native.create("finalizers: [example.com/hold]")
 	native.delete("Background")
-	source.create("")
+	source.expectError(source.cluster.admin, source.createCall(""), http.StatusConflict, "object is being deleted")
+	source.restore()
 	source.awaitProblem("CopyFailed", "is being deleted")
+	// These changes would run once the name is free.
+	source.expectError(source.cluster.developer, source.patchCall("", hostNetworkPatch), http.StatusForbidden, "not on the host network")
+	source.expectError(source.cluster.admin, source.imageCall("agent:latest"), http.StatusUnprocessableEntity, "pin the image")
+	mustSend(source.t, source.cluster.developer, source.imageCall("agent:2"))
 	native.patch("{metadata: {finalizers: null}}")
 	source.awaitRollout()
 }

@@ -12,8 +12,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/component-base/metrics/legacyregistry"
@@ -55,31 +58,50 @@ func (d daemonSetRef) awaitReported(reason string, status doctor.Status) {
 }
 
 func (d daemonSetRef) findings() []doctor.Finding {
-	clients, err := doctor.NewClients(d.cluster.admin)
-	require.NoError(d.t, err)
-	report := doctor.Examine(d.t.Context(), clients, doctor.Config{
+	return d.cluster.findings(d.t, d.namespace+"/"+d.name+" ")
+}
+
+// findings returns doctor's findings whose message has the text.
+func (c *projectionCluster) findings(t *testing.T, text string) []doctor.Finding {
+	clients, err := doctor.NewClients(c.admin)
+	require.NoError(t, err)
+	report := doctor.Examine(t.Context(), clients, doctor.Config{
 		Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: require.Timeout,
 	})
-	return slices.DeleteFunc(report.Findings, func(f doctor.Finding) bool { return !strings.Contains(f.Message, d.namespace+"/"+d.name+" ") })
+	return slices.DeleteFunc(report.Findings, func(f doctor.Finding) bool { return !strings.Contains(f.Message, text) })
 }
 
 func testRejectedCopy(t *testing.T, source daemonSetRef) {
 	const refusal = "this image is banned"
+	admin := source.cluster.admin
 	banned := strings.Replace(source.manifest(""), "agent:1", "agent:2", 1)
 	source.native().awaitPolicy(refusal)
-	source.expectWarnings(call{method: http.MethodPost, path: source.collection() + dryRun, body: banned}, refusal)
+	for _, query := range []string{dryRun, ""} {
+		source.expectError(admin, creation(source.collection()+query, banned), http.StatusUnprocessableEntity, refusal)
+	}
+	source.expectAbsent()
 	source.do(source.applyCall(source.manifest("")))
 	source.awaitRollout()
-	source.do(source.applyCall(banned))
-	if s := source.awaitProblem("CopyFailed", refusal).Status; s.ObservedGeneration != 1 || s.UpdatedNumberScheduled != 0 || s.NumberReady != 2 {
+	source.expectError(admin, source.applyCall(banned), http.StatusUnprocessableEntity, refusal)
+	source.expect("agent:1", 1)
+	source.expectVerdict(source.get(), finished)
+
+	// The cluster can change its mind between the dry run and the write.
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if *request.DryRun || !bytes.Contains(request.Object.Raw, []byte("agent:3")) {
+			return 0, nil
+		}
+		return 0, &metav1.Status{Message: "not anymore"}
+	})
+	source.setImage("agent:3")
+	if s := source.awaitProblem("CopyFailed", "not anymore").Status; s.ObservedGeneration != 1 || s.UpdatedNumberScheduled != 0 || s.NumberReady != 2 {
 		t.Errorf("got %+v, want generation 1 observed, and two ready pods, of which none is updated", s)
 	}
-	source.expectWarnings(source.patchCall("/status"+dryRun, "{metadata: {labels: {a: b}}}"), refusal)
-	source.awaitEvent("CopyFailed", refusal)
+	source.awaitEvent("CopyFailed", "not anymore")
 	source.awaitReported("CopyFailed", doctor.Problem)
-	source.setImage("agent:3")
+	source.setImage("agent:4")
 	source.awaitRollout()
-	source.native().expect("agent:3", 2)
+	source.native().expect("agent:4", 2)
 	if found := source.findings(); len(found) > 0 {
 		t.Errorf("doctor still reports %+v", found)
 	}
@@ -95,18 +117,16 @@ func testHostWarnings(t *testing.T, source daemonSetRef) {
 	}
 	source.do(source.applyCall(source.manifest("")))
 	source.awaitRollout()
-	source.expectWarnings(source.applyCall(source.manifest("")))
+	source.expectWarnings(source.applyCall(source.manifest("")), asked)
 	source.expectWarnings(source.patchCall("/status", "{status: {numberReady: 1}}"))
 	source.expectWarnings(source.patchCall(dryRun, "{spec: {template: {spec: {hostPID: true}}}}"), "would violate PodSecurity", asked)
-	if a := send(t, source.cluster.admin, create); a.code != http.StatusConflict || a.header.Get("Warning") != "" {
+	if a := send(t, source.cluster.admin, create); a.code != http.StatusConflict || strings.Contains(a.header.Get("Warning"), "not projected") {
 		t.Errorf("a second creation got %d and the warning %q", a.code, a.header.Get("Warning"))
 	}
-	source.expectWarnings(source.deleteCall(""), "never delete this")
-	source.awaitEvent("CopyFailed", "never delete this")
-	if found := source.findings(); len(found) != 1 || !strings.Contains(found[0].Command, "delete --cascade=orphan") {
-		t.Errorf("doctor reports %+v, want the command that keeps the pods", found)
+	for _, policy := range []string{"Background", "Foreground", "Orphan"} {
+		source.expectError(source.cluster.admin, source.deleteCall("?propagationPolicy="+policy), http.StatusUnprocessableEntity, "never delete this")
 	}
-	source.expectWarnings(source.patchCall("", "{metadata: {finalizers: null}}"), "keep running, because the finalizer was removed")
+	source.expect("agent:1", 1)
 	source.native().expect("agent:1", 1)
 }
 
@@ -114,8 +134,7 @@ func testDeletionWarnings(_ *testing.T, source daemonSetRef) {
 	source = source.in("demo")
 	native := source.native()
 	native.do(native.applyCall(strings.Replace(native.manifest(""), "agent:1", "agent:0", 1)))
-	source.expectWarnings(call{method: http.MethodPost, path: source.collection() + dryRun, body: source.manifest("")}, "of this name exists")
-	source.do(source.applyCall(source.manifest("")))
+	source.expectWarnings(source.applyCall(source.manifest(exportedRecord)), "of this name exists")
 	source.expectWarnings(source.deleteCall(dryRun), "keep running, because it is not known to be a copy")
 	source.patch(adoptPatch)
 	source.awaitRollout()
@@ -166,7 +185,7 @@ func testRepairOfFormerCopy(t *testing.T, source daemonSetRef) {
 	before := strings.Replace(native.manifest(""), "containers:", "hostPID: true, containers:", 1)
 	native.do(call{method: http.MethodPost, path: native.collection() + "?fieldManager=pinnace-projection", body: before})
 	native.do(native.applyCall(native.manifest("")))
-	native.cluster.followPage(t, "upgrading.md", "Repair a former copy", "-n agents", "-n demo", "/agent", "/"+native.name, "manager=helm", "manager=test")
+	native.cluster.followManual(t, "Repair a former copy", "-n agents", "-n demo", "/agent", "/"+native.name, "manager=helm", "manager=test")
 	native.expect("agent:1", 1)
 	native.expectNoTraceOfProjection()
 	after := strings.Replace(native.manifest(""), "agent:1", "agent:2", 1)

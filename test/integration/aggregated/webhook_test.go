@@ -20,6 +20,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
+// exemptWebhook is in the --daemonset-exempt-webhooks of TestProjection.
+const exemptWebhook = "exempt.example.com"
+
 // admitFunc returns how long a webhook takes for a request, and its refusal or nil.
 type admitFunc func(*admissionv1.AdmissionRequest) (time.Duration, *metav1.Status)
 
@@ -32,16 +35,24 @@ func delays(byOperation map[admissionv1.Operation]time.Duration) admitFunc {
 
 // addWebhook puts the native DaemonSets whose names start with d's behind a validating webhook, until the test ends.
 func (d daemonSetRef) addWebhook(admit admitFunc) {
+	d.t.Helper()
+	d.addNamedWebhook("policy.example.com", "Fail", admit)
+}
+
+func (d daemonSetRef) addNamedWebhook(webhook, failurePolicy string, admit admitFunc) {
 	t, admin := d.t, d.cluster.admin
 	t.Helper()
 	probe := d.name + "-probe"
-	var inEffect atomic.Bool
+	var inEffect, inPinnace atomic.Bool
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var review admissionv1.AdmissionReview
 		if err := json.NewDecoder(r.Body).Decode(&review); err != nil {
 			return // the request was canceled
 		}
 		inEffect.Store(true)
+		if review.Request.UserInfo.Username == "dev" {
+			inPinnace.Store(true)
+		}
 		review.Response = &admissionv1.AdmissionResponse{UID: review.Request.UID, Allowed: true}
 		if review.Request.Name != probe {
 			delay, refusal := admit(review.Request)
@@ -53,10 +64,10 @@ func (d daemonSetRef) addWebhook(admit admitFunc) {
 	t.Cleanup(server.Close)
 	const configurations = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 	name := mustSend(t, admin, creation(configurations, fmt.Sprintf(`{metadata: {generateName: policy-}, webhooks: [{
-		name: policy.example.com, admissionReviewVersions: [v1], sideEffects: None, timeoutSeconds: 30, clientConfig: {url: %q, caBundle: %s},
+		name: %s, failurePolicy: %s, admissionReviewVersions: [v1], sideEffects: None, timeoutSeconds: 30, clientConfig: {url: %q, caBundle: %s},
 		matchConditions: [{name: selected, expression: "request.namespace == '%s' && (object == null ? oldObject : object).metadata.name.startsWith('%s')"}],
 		rules: [{apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: ["*"]}]}]}`,
-		server.URL, base64.StdEncoding.EncodeToString(caPEM(server)), d.namespace, d.name))).text("metadata.name")
+		webhook, failurePolicy, server.URL, base64.StdEncoding.EncodeToString(caPEM(server)), d.namespace, d.name))).text("metadata.name")
 	t.Cleanup(func() {
 		client := kubernetes.NewForConfigOrDie(admin).AdmissionregistrationV1().ValidatingWebhookConfigurations()
 		require.NoError(t, client.Delete(cleanupContext(t), name, metav1.DeleteOptions{}))
@@ -64,5 +75,13 @@ func (d daemonSetRef) addWebhook(admit admitFunc) {
 	require.Until(t, "a call of the webhook", func() bool {
 		mustSend(t, admin, creation(nativeDaemonSetsPath(d.namespace)+dryRun, string(podlessDaemonSet(probe))))
 		return inEffect.Load()
+	})
+	if d.cluster.developer == nil || webhook == exemptWebhook {
+		return
+	}
+	source := d.cluster.source(t, probe).in(d.namespace)
+	require.Until(t, "Pinnace's call of the webhook", func() bool {
+		mustSend(t, d.cluster.developer, creation(source.collection()+dryRun, source.manifest("")))
+		return inPinnace.Load()
 	})
 }

@@ -70,7 +70,7 @@ func TestTestClusterSummaryOfSources(t *testing.T) {
 			kubectl create -k artifacts/examples/kustomize/renamed 2>&1' >/dev/null; echo $?`,
 		output: `Not ready in the test cluster:
   DaemonSet.apps.pinnace.dev demo/agent: not projected
-    This DaemonSet is only stored, because its namespace is not listed in Pinnace's --daemonset-namespaces.
+    This DaemonSet is only stored and runs no pods, because its namespace is not listed in Pinnace's --daemonset-namespaces.
 0
 `,
 	}, consoleStep{
@@ -80,7 +80,7 @@ func TestTestClusterSummaryOfSources(t *testing.T) {
 			kubectl create -k artifacts/examples/kustomize/renamed' >/dev/null; echo $?`,
 		output: `Not ready in the test cluster:
   DaemonSet.apps.pinnace.dev demo/agent: not projected
-    This DaemonSet is only stored. To run its pods, add --daemonset-namespaces=demo.
+    This DaemonSet is only stored and runs no pods, because its namespace is not listed in Pinnace's --daemonset-namespaces.
 0
 `,
 	})

@@ -47,6 +47,9 @@
 {{- if $.Values.daemonSetRecommendedLabels }}
 - --daemonset-recommended-labels
 {{- end }}
+{{- with $.Values.daemonSetExemptWebhooks }}
+- {{ print "--daemonset-exempt-webhooks=" (join "," .) | quote }}
+{{- end }}
 {{- end }}
 {{- with .Values.certificateRecordRetention }}
 - --certificate-record-retention={{ . }}

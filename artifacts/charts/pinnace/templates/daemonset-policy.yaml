@@ -55,16 +55,18 @@ spec:
       'this DaemonSet is a copy, and Pinnace would revert the change. Change ' + variables.source +
       ' instead, or detach the copy by removing its label projection.pinnace.dev/source-uid'
   - expression: object != null || has(namespaceObject.metadata.deletionTimestamp)
+    reason: Forbidden
     messageExpression: >-
-      'this DaemonSet is a copy, and Pinnace recreates it and its pods while ' + variables.source + ' exists'
-{{- range $operation, $action := dict "update" "Deny" "delete" "Warn" }}
+      'this DaemonSet is a copy, and Pinnace would recreate it and its pods. Delete ' + variables.source +
+      ' instead. If that is gone, first detach the copy by removing its label projection.pinnace.dev/source-uid'
+{{- range $operation := list "delete" "update" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 {{ include "pinnace.metadata" (list $ (print "pinnace-daemonset-copies-" $operation)) }}
 spec:
   policyName: pinnace-daemonset-copies
-  validationActions: [{{ $action }}]
+  validationActions: [Deny]
   matchResources:
     resourceRules:
     - apiGroups: [apps]

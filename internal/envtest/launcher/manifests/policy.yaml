@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Tells users about changes to a copy that Pinnace would revert. It is no security boundary, so it ignores its own errors.
+# Refuses the changes to a copy that Pinnace would revert. It is no security boundary, so it ignores its own errors.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -55,8 +55,10 @@ spec:
       'this DaemonSet is a copy, and Pinnace would revert the change. Change ' + variables.source +
       ' instead, or detach the copy by removing its label projection.pinnace.dev/source-uid'
   - expression: object != null || has(namespaceObject.metadata.deletionTimestamp)
+    reason: Forbidden
     messageExpression: >-
-      'this DaemonSet is a copy, and Pinnace recreates it and its pods while ' + variables.source + ' exists'
+      'this DaemonSet is a copy, and Pinnace would recreate it and its pods. Delete ' + variables.source +
+      ' instead. If that is gone, first detach the copy by removing its label projection.pinnace.dev/source-uid'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -87,7 +89,7 @@ metadata:
     app.kubernetes.io/name: pinnace
 spec:
   policyName: pinnace-daemonset-copies
-  validationActions: [Warn]
+  validationActions: [Deny]
   matchResources:
     resourceRules:
     - apiGroups: [apps]

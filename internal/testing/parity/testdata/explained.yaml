@@ -102,6 +102,20 @@
   rewrite: {from: 'larger than max \(\d+', to: larger than max}
   reason: The longer group name adds bytes to the stored object, and the error reports its size.
   better: The size limit is the same.
+- id: renamed-only-stored
+  modes: [renamed]
+  paths: [only stored]
+  theirs: '^false$'
+  ours: '^true$'
+  reason: Without projection, a renamed DaemonSet gets a warning, and conditions that say so until another controller writes its status.
+  better: Deployment tools do not report a success for a DaemonSet that runs no pods.
+- id: renamed-conditions-owner
+  modes: [renamed]
+  paths: ['.*/fieldsV1/f:status/f:conditions/\.']
+  theirs: '^\{\}$'
+  ours: '^<not there>$'
+  reason: That DaemonSet already has a list of conditions, so the first client that adds one does not own the list.
+  better: The client owns the same conditions.
 - id: renamed-short-names
   modes: [renamed]
   paths: [".*/shortNames"]

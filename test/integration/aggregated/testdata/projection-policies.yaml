@@ -199,3 +199,54 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {name: instance}
 spec: {policyName: instance, validationActions: [Deny]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: developer}
+rules:
+- {apiGroups: [apps, apps.pinnace.dev], resources: [daemonsets, daemonsets/status], verbs: ["*"]}
+- {apiGroups: [""], resources: [secrets], verbs: ["*"]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: developer}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: developer}
+subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: developers}]
+---
+# Rules that depend on the user, by a group and by a permission.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: developers}
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: [CREATE, UPDATE, DELETE]}
+  matchConditions:
+  - {name: developer, expression: '"developers" in request.userInfo.groups'}
+  validations:
+  - {expression: 'object == null || !object.spec.template.spec.?hostNetwork.orValue(false)', reason: Forbidden, message: not on the host network}
+  - expression: >-
+      ![object, oldObject].exists(o, o != null && o.metadata.?labels.tier.hasValue()) || authorizer.group("").resource("nodes").check("patch").allowed()
+    message: tiers are for administrators
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: developers}
+spec: {policyName: developers, validationActions: [Deny]}
+---
+# Ignores the user, and has a parameter that Pinnace may not read.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: unreadable}
+spec:
+  paramKind: {apiVersion: v1, kind: ServiceAccount}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: ["*"]}
+  validations:
+  - {expression: 'params.metadata.namespace != request.namespace'}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: unreadable}
+spec: {policyName: unreadable, validationActions: [Deny], paramRef: {namespace: pinnace-system, name: pinnace, parameterNotFoundAction: Allow}}

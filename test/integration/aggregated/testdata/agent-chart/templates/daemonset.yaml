@@ -5,6 +5,10 @@ apiVersion: {{ .Values.group }}/v1
 kind: DaemonSet
 metadata:
   name: {{ .Release.Name }}
+  {{- if .Values.adopt }}
+  annotations:
+    projection.pinnace.dev/adopt: "true"
+  {{- end }}
 spec:
   selector:
     matchLabels:

@@ -1,0 +1,157 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package projection
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/client-go/tools/cache"
+)
+
+// writeRequest is a creation or an update of a source.
+type writeRequest struct {
+	admission.Attributes
+	// source is as storage will make it, and record is its record. old is empty on creation.
+	source, old *appsv1.DaemonSet
+	record      record
+	adopting    bool
+	// restoring is true if a backup tool creates the source, which must work in any order. Anyone can claim that.
+	restoring bool
+	// changed is true if the request gives the copy new content.
+	changed bool
+}
+
+// write judges a creation, for which old is empty, or an update. It modifies source.
+func (v verdict) write(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
+	statusOnly := a.GetSubresource() != ""
+	if statusOnly && hasSameContent(source, old) && apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences) {
+		return nil
+	}
+	w := writeRequest{
+		Attributes: a, source: source, old: old, adopting: requestsAdoption(source, old),
+		restoring: old.UID == "" && metav1.HasAnnotation(source.ObjectMeta, recordAnnotation),
+	}
+	if err := (signingStorage{Projector: v.Projector}).prepareWrite(ctx, source, old); err != nil {
+		return err
+	}
+	var valid bool
+	if w.record, valid = v.key.verify(source); !valid {
+		warnNotProjected(ctx, v.notAuthorized(source).message) // only an adoption runs it, and that gets a verdict
+		return nil
+	}
+	oldRecord, _ := v.key.verify(old)
+	revision, err := v.key.copyRevision(source, w.record)
+	oldRevision, oldErr := v.key.copyRevision(old, oldRecord)
+	if err := cmp.Or(err, oldErr); err != nil {
+		return err
+	}
+	w.changed = revision != oldRevision || w.adopting
+	if !w.changed && (statusOnly || !slices.Equal(source.Finalizers, old.Finalizers)) {
+		return nil
+	}
+	return decide(ctx, question{name: source.Name, revision: revision, adopting: w.adopting}, func() error { return v.tryWrite(ctx, w) })
+}
+
+// hasSameContent compares what the copy gets from a source.
+func hasSameContent(source, old *appsv1.DaemonSet) bool {
+	return source.Generation == old.Generation && !requestsAdoption(source, old) && maps.Equal(source.Labels, old.Labels) &&
+		maps.Equal(inherited(source.Annotations), inherited(old.Annotations))
+}
+
+// tryWrite follows the controller's plan as a dry run.
+func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
+	v.awaitFirstCopy(ctx, w.old)
+	projected := cmp.Or(findCondition(&w.old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
+	mayRecreate := projected.Reason != reasonCopyMissing
+	planned, err := v.planCopy(ctx, w.source, w.record, mayRecreate)
+	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
+		planned, err = v.planCopy(ctx, w.source, v.refreshed(ctx, w.source, w.record), mayRecreate)
+	}
+	if apierrors.IsForbidden(err) && (w.restoring || !w.changed) { // Pinnace has no RoleBinding yet
+		planned = plan{problem: new(copyFailed(err))}
+	} else if err != nil {
+		return err
+	}
+	if planned.problem != nil {
+		return v.tryBlockedWrite(ctx, w, planned)
+	}
+	result, err := v.dryRunWrite(ctx, cmp.Or(planned.next, planned.native))
+	if err != nil {
+		return err
+	}
+	if w.old.UID == "" && planned.native != nil && w.adopting {
+		requestStateFrom(ctx).awaited.Store(w.source.Name, true)
+	}
+	return v.admitWrite(ctx, w, result, planned.native)
+}
+
+// tryBlockedWrite judges content that reaches the copy only once a problem has ended, perhaps without another request.
+func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned plan) error {
+	if w.old.UID == "" && !w.restoring && planned.native != nil {
+		// If the source exists, storage fails a creation with the usual error, and retries an apply as an update.
+		existing, err := v.sources.get(ctx, cache.MetaObjectToName(w.source))
+		if err != nil {
+			return err
+		}
+		if existing == nil {
+			return v.nameTaken(w.source, planned.native)
+		}
+	} else {
+		warnNotProjected(ctx, planned.problem.message)
+	}
+	if !w.changed {
+		return nil
+	}
+	next := v.asCopy(w.source, w.record)
+	if !w.restoring {
+		// The host finds that the name is taken only after its admission.
+		result, err := v.dryRunWrite(ctx, next)
+		if err != nil && (planned.native == nil || !isRace(err)) {
+			return err
+		}
+		next = cmp.Or(result, next)
+	}
+	return v.admitWrite(ctx, w, next, nil)
+}
+
+// dryRunWrite returns what the host would store, or nil if it fails.
+func (v verdict) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+	next = next.DeepCopy()
+	next.ResourceVersion = "" // a change of the status must not hide the verdict
+	result, err := v.writeNative(ctx, next, Name)
+	if err != nil {
+		return nil, err
+	}
+	return result, nil
+}
+
+// admitWrite passes the copy to the cluster's admission in the author's name. native is nil if the write overwrites nothing.
+func (v verdict) admitWrite(ctx context.Context, w writeRequest, next, native *appsv1.DaemonSet) error {
+	if native == nil && w.old.UID != "" && !w.adopting {
+		native = v.asCopy(w.old, w.record) // for the author, this is still an update
+	}
+	return v.author.Write(ctx, w.Attributes, next, native)
+}
+
+// nameTaken refuses a creation. A deployment tool would otherwise delete the native DaemonSet next, and stop all its pods.
+func (v verdict) nameTaken(source, native *appsv1.DaemonSet) error {
+	message := fmt.Sprintf(`the native DaemonSet %q already exists. To take it over with its pods, create this DaemonSet with the annotation %s: "true"; `+
+		"see docs/operations/daemonsets.md#move-an-installed-release", source.Name, adoptAnnotation)
+	if native.DeletionTimestamp != nil {
+		message = fmt.Sprintf("object is being deleted: the native DaemonSet %q already exists", source.Name)
+	}
+	return &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: http.StatusConflict, Reason: metav1.StatusReasonAlreadyExists, Message: message,
+	}}
+}
