@@ -6,6 +6,7 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,13 +31,10 @@ const (
 
 // projectedDaemonSets reports the sources that are not projected, and the copies that have no source.
 func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, error) {
-	// Ignore the error, because earlier checks have already reported it.
-	groups, _ := insp.reachable(ctx)
-	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == appsv1.GroupName && !g.native() })
-	if i < 0 {
+	resource, served := insp.renamedDaemonSets(ctx)
+	if !served {
 		return nil, nil
 	}
-	resource := groups[i].servedAs.WithResource("daemonsets")
 	// A source is created before its copy, so the copies are listed first.
 	copies, copiesErr := insp.Kube.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: sourceUIDLabel})
 	var out []Finding
@@ -95,15 +93,42 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 	return out, nil
 }
 
-// pendingFor returns how long the controller has not responded to a change, or 0. A server reports such a change in the condition
-// Projected, unless it cannot write the source either.
-func pendingFor(source *appsv1.DaemonSet, now time.Time) time.Duration {
+// renamedDaemonSets returns the resource of the sources, if it is reachable.
+func (insp *inspection) renamedDaemonSets(ctx context.Context) (_ schema.GroupVersionResource, served bool) {
+	// Ignore the error, because earlier checks have already reported it.
+	groups, _ := insp.reachable(ctx)
+	i := slices.IndexFunc(groups, func(g group) bool { return g.Name == appsv1.GroupName && !g.native() })
+	if i < 0 {
+		return schema.GroupVersionResource{}, false
+	}
+	return groups[i].servedAs.WithResource("daemonsets"), true
+}
+
+// conditionOf returns the zero value for a missing condition.
+func conditionOf(source *appsv1.DaemonSet, kind appsv1.DaemonSetConditionType) appsv1.DaemonSetCondition {
 	for _, c := range source.Status.Conditions {
-		if c.Type == "Ready" && c.Reason == "Pending" && strings.HasPrefix(c.Message, "Waiting for Pinnace") && source.DeletionTimestamp == nil {
-			return now.Sub(c.LastTransitionTime.Time)
+		if c.Type == kind {
+			return c
 		}
 	}
+	return appsv1.DaemonSetCondition{}
+}
+
+// pendingFor returns how long the controller has not responded to a change, or 0. A server reports such a change in the condition
+// Projected, unless it cannot write the source either. Outside the enabled namespaces, the reason is another controller's.
+func pendingFor(source *appsv1.DaemonSet, now time.Time) time.Duration {
+	enabled := metav1.HasAnnotation(source.ObjectMeta, recordAnnotation) && conditionOf(source, privileged.ConditionProjected).Reason != "NamespaceNotEnabled"
+	if ready := conditionOf(source, "Ready"); enabled && ready.Reason == "Pending" && source.DeletionTimestamp == nil {
+		return now.Sub(ready.LastTransitionTime.Time)
+	}
 	return 0
+}
+
+// isOrphaning reads the policy of a source's deletion from its record, which is a signature followed by JSON.
+func isOrphaning(source *appsv1.DaemonSet) bool {
+	var record struct{ Deletion metav1.DeletionPropagation }
+	_, payload, _ := strings.Cut(source.Annotations[recordAnnotation], " ")
+	return json.Unmarshal([]byte(payload), &record) == nil && record.Deletion == metav1.DeletePropagationOrphan
 }
 
 func stuckSource(resource schema.GroupResource, source *appsv1.DaemonSet, projected appsv1.DaemonSetCondition) Finding {
@@ -111,12 +136,12 @@ func stuckSource(resource schema.GroupResource, source *appsv1.DaemonSet, projec
 		Status: Problem,
 		// Users can write conditions, so the text is quoted.
 		Message: fmt.Sprintf("DaemonSet %s/%s is not projected: %q", source.Namespace, source.Name, projected.Reason+": "+projected.Message),
-		Remedy:  "review the source and adopt the DaemonSet, or delete the source",
+		Remedy:  "review the source and adopt the DaemonSet, or delete the source with --cascade=orphan",
 	}
 	switch projected.Reason {
 	case "CopyFailed":
 		finding.Remedy = "change the source, or the policy, quota or permission that the message names; Pinnace then retries"
-		if source.DeletionTimestamp != nil && !strings.Contains(source.Annotations[recordAnnotation], `"deletion":"Orphan"`) {
+		if source.DeletionTimestamp != nil && !isOrphaning(source) {
 			finding.Remedy = "the source is being deleted, and its pods stop once the cluster allows that. To keep them instead, run"
 			finding.Command = fmt.Sprintf("kubectl delete --cascade=orphan -n %s %s/%s", source.Namespace, resource, source.Name)
 		}
@@ -124,7 +149,7 @@ func stuckSource(resource schema.GroupResource, source *appsv1.DaemonSet, projec
 		finding.Remedy = "check Pinnace's log, and the cluster's admission webhooks for daemonsets.apps"
 	case "NamespaceNotEnabled":
 		finding.Status = Warning
-		finding.Remedy = "its copy still runs; enable the namespace again, or delete the source"
+		finding.Remedy = "its copy still runs; enable the namespace again, or delete the source with --cascade=orphan"
 	case "OutlivedNamespace":
 		finding.Status = Warning // as in the check for leftovers: the pods were meant to stop
 	}

@@ -20,9 +20,10 @@ func TestUnansweredChange(t *testing.T) {
 		0:         "ok",
 		time.Hour: "problem DaemonSet agents/agent is not projected: its last change has waited for 1h",
 	} {
-		source := appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "agents", Name: "agent"}}
+		source := appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "agents", Name: "agent",
+			Annotations: map[string]string{"projection.pinnace.dev/record": "signature {}"}}}
 		source.Status.Conditions = []appsv1.DaemonSetCondition{{Type: "Projected", Status: corev1.ConditionTrue}, {
-			Type: "Ready", Status: corev1.ConditionFalse, Reason: "Pending", Message: "Waiting for Pinnace to write the native DaemonSet.",
+			Type: "Ready", Status: corev1.ConditionFalse, Reason: "Pending", Message: "Any text.",
 			LastTransitionTime: metav1.NewTime(time.Now().Add(-age - 5*time.Second)),
 		}}
 		cluster := newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, nil)

@@ -103,6 +103,7 @@ func checks() []check {
 		{"permissions", permissions},
 		{"flow-control", priorityLevels},
 		{"policies", policies},
+		{"webhooks", authorWebhooks},
 		{"discovery", discovery},
 		{"etcd", bundledEtcd},
 		{"etcd-tls", etcdCertificates},

@@ -26,10 +26,14 @@ func policies(ctx context.Context, insp *inspection) ([]Finding, error) {
 	}
 	// Check the policies that could be listed, even if others could not.
 	all, listErr := insp.parameterizedPolicies(ctx)
+	projects := len(insp.newestPod(ctx).listFlag("--daemonset-namespaces")) > 0
 	var out []Finding
 	var readable []string
 	for _, p := range all {
 		matched := matching(requests, p.Spec.MatchConstraints)
+		if projects && p.appliesToAuthors() {
+			matched = append(matched, matching(nativeDaemonSetRequests(), p.Spec.MatchConstraints)...)
+		}
 		if p.kind == mutatingPolicy { // the plugin ignores deletions
 			matched = slices.DeleteFunc(matched, func(r admittedRequest) bool { return r.operation == admission.Delete })
 		}

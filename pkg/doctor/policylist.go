@@ -11,6 +11,8 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 )
 
 // The kinds of admission policies, which are also the names of their admission plugins.
@@ -26,6 +28,9 @@ type admissionPolicy struct {
 		ParamKind        *admissionregistrationv1.ParamKind
 		MatchConstraints admissionregistrationv1.MatchResources
 		FailurePolicy    admissionregistrationv1.FailurePolicyType
+		MatchConditions  []admissionregistrationv1.MatchCondition
+		Variables        []admissionregistrationv1.Variable
+		Validations      []admissionregistrationv1.Validation
 	}
 
 	kind     string
@@ -33,6 +38,13 @@ type admissionPolicy struct {
 }
 
 func (p admissionPolicy) String() string { return fmt.Sprintf("%s %q", p.kind, p.Name) }
+
+// appliesToAuthors reports whether Pinnace also evaluates the policy for native DaemonSets, in their authors' names.
+func (p admissionPolicy) appliesToAuthors() bool {
+	return p.kind == validatingPolicy && authoradmission.MayDependOnUser(admissionregistrationv1.ValidatingAdmissionPolicySpec{
+		MatchConditions: p.Spec.MatchConditions, Variables: p.Spec.Variables, Validations: p.Spec.Validations,
+	})
+}
 
 // policyBinding holds the fields that the bindings of validating and mutating policies share.
 type policyBinding struct {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -58,6 +59,16 @@ func (insp *inspection) admittedRequests(ctx context.Context) ([]admittedRequest
 		}
 	}
 	return out, nil
+}
+
+// nativeDaemonSetRequests returns the requests that projection admits in an author's name.
+func nativeDaemonSetRequests() (out []admittedRequest) {
+	for _, operation := range []admission.Operation{admission.Create, admission.Update, admission.Delete} {
+		out = append(out, admittedRequest{
+			resource: appsv1.SchemeGroupVersion.WithResource("daemonsets"), operation: operation, namespaced: true, versions: []string{"v1"},
+		})
+	}
+	return out
 }
 
 func operationsOf(endpoint resource.Subresource) (operations []admission.Operation) {
