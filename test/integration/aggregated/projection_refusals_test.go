@@ -100,7 +100,8 @@ func (d daemonSetRef) awaitCopy() {
 }
 
 func testAuthorsAdmission(t *testing.T, source daemonSetRef) {
-	const network, tier = "not on the host network", "tiers are for administrators"
+	const network = "not on the host network"
+	const tier = "tiers are for administrators"
 	source = source.in("demo")
 	developer := source.cluster.developer
 	onHostNetwork := func(d daemonSetRef, metadata string) call {
