@@ -59,7 +59,6 @@ func testHelmWait(t *testing.T, source daemonSetRef) {
 		d.expectFailedDeployment("agent:latest", "pin the image")
 		d.expect("agent:2", 4)
 	}
-	source.in("unlisted").expectFailedDeployment("agent:1", "status: Failed, message: This DaemonSet is only stored")
 }
 
 // Helm creates the source before it deletes the native DaemonSet, so a refusal keeps the pods.

@@ -111,7 +111,10 @@ func (c *projectionCluster) testDisabled(t *testing.T) {
 	stored.expectVerdict(created, inProgress)
 	waiting.Wait()
 	// Delete this DaemonSet last, so that it still has its finalizer when the next server starts.
-	mustSend(t, unprivileged, c.source(t, "deleted-unchecked").deleteCall("?propagationPolicy=Orphan"))
+	unchecked := c.source(t, "deleted-unchecked")
+	mustSend(t, unprivileged, unchecked.deleteCall("?propagationPolicy=Orphan"))
+	// The garbage collector would take the missing APIService for a missing object, and never remove its own finalizer.
+	c.await(t, unchecked.path(), "the garbage collector", func(a reply) bool { return !strings.Contains(string(a.raw), `"orphan"`) })
 }
 
 // testRestored writes the backup to etcd. It then restarts Pinnace with projection enabled and all admission plugins disabled.
