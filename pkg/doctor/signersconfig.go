@@ -28,7 +28,7 @@ func signersConfig(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil {
 		return []Finding{{
 			Status:  Problem,
-			Message: fmt.Sprintf("the signer configuration in ConfigMap %s is invalid, so replicas keep their previous one and new pods cannot start: %q", name, err),
+			Message: fmt.Sprintf("the signer configuration in ConfigMap %s is invalid, so replicas pause its changed signers and new pods cannot start: %q", name, err),
 			Remedy:  "correct it before a pod restarts; if the server is newer than this command, check again with the server's version",
 		}}, nil
 	}

@@ -19,11 +19,11 @@ import (
 const (
 	// period is the polling interval. Polling detects changes that produce no file system event, such as a file that is deleted
 	// and recreated. The interval is short because a change may revoke permissions.
-	period = 10 * time.Second
-	// settleTime is how long new content must stay unchanged before it is loaded. An empty file must stay empty for the longer
-	// emptySettleTime, because an empty file is usually in the middle of being rewritten.
+	period = 5 * time.Second
+	// settleTime is how long new content must stay unchanged before it is loaded. An empty or unreadable file must stay so for
+	// the longer emptySettleTime, because it is usually in the middle of being rewritten.
 	settleTime      = 100 * time.Millisecond
-	emptySettleTime = 10 * time.Second
+	emptySettleTime = 5 * time.Second
 )
 
 // ErrLater marks a failure of the File.Use callback as temporary. The callback is retried the next time the file is checked.
@@ -34,8 +34,16 @@ type File struct {
 	Path string
 	// Seen is the content that was last loaded or rejected. Set it to the initial content before calling Run.
 	Seen []byte
+	// Settle, if set, is a longer time for which new content must stay unchanged.
+	Settle time.Duration
 	// Use is the callback that loads new content. If it fails, it must leave the previous configuration in effect.
 	Use func(ctx context.Context, content []byte) error
+	// Withdraw, if set, is called once Use has failed for new content, or with no content if the file is unreadable. It
+	// suspends the parts of the previous configuration that the content may no longer grant, until Use succeeds.
+	Withdraw func(ctx context.Context, content []byte, cause error)
+
+	// retry is true if Seen must be loaded again, even if it does not change.
+	retry bool
 }
 
 // Run reloads the file whenever it changes, until ctx is canceled. If the path is a pipe, Run never reloads it.
@@ -48,6 +56,8 @@ func (f *File) Run(ctx context.Context) {
 	filesystem.WatchUntil(ctx, period, f.Path, func() {
 		switch changed, err := f.reload(ctx); {
 		case ctx.Err() != nil:
+		case err != nil && f.Withdraw != nil:
+			logger.Error(err, "Failed to reload file; only its unchanged entries still apply")
 		case err != nil:
 			logger.Error(err, "Failed to reload file; keeping previous configuration")
 		case changed:
@@ -61,12 +71,17 @@ func (f *File) Run(ctx context.Context) {
 // reload passes the file's content to f.Use if the content has changed. It reports whether new content was loaded.
 func (f *File) reload(ctx context.Context) (changed bool, err error) {
 	content, err := f.read(ctx)
-	if err != nil || bytes.Equal(content, f.Seen) {
-		return false, err
+	isNew := !bytes.Equal(content, f.Seen)
+	if ctx.Err() != nil || (err == nil && !isNew && !f.retry) {
+		return false, nil
 	}
-	err = f.Use(ctx, content)
-	if !errors.Is(err, ErrLater) {
-		f.Seen = content
+	f.Seen, f.retry = content, true
+	if err == nil {
+		err = f.Use(ctx, content)
+		f.retry = errors.Is(err, ErrLater)
+	}
+	if err != nil && isNew && f.Withdraw != nil {
+		f.Withdraw(ctx, content, err)
 	}
 	return err == nil, err
 }
@@ -75,7 +90,7 @@ func (f *File) reload(ctx context.Context) (changed bool, err error) {
 // empty and then partial.
 func (f *File) read(ctx context.Context) ([]byte, error) {
 	content, err := userfile.Read(f.Path)
-	for stable := time.Duration(0); err == nil && !bytes.Equal(content, f.Seen) && !isSettled(content, stable); stable += settleTime {
+	for stable := time.Duration(0); !bytes.Equal(content, f.Seen) && !f.isSettled(content, stable); stable += settleTime {
 		if !sleep.For(ctx, settleTime) {
 			return nil, context.Cause(ctx)
 		}
@@ -89,9 +104,9 @@ func (f *File) read(ctx context.Context) ([]byte, error) {
 }
 
 // isSettled reports whether the content has been unchanged for long enough to be loaded.
-func isSettled(content []byte, stable time.Duration) bool {
+func (f *File) isSettled(content []byte, stable time.Duration) bool {
 	if len(content) == 0 {
 		return stable >= emptySettleTime
 	}
-	return stable >= settleTime
+	return stable >= max(settleTime, f.Settle)
 }

@@ -99,3 +99,38 @@ func TestOnlyTemporaryErrorsAreRetried(t *testing.T) {
 		}
 	}
 }
+
+func TestWithdrawal(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "file")
+	synctest.Test(t, func(t *testing.T) {
+		var got []string
+		file := File{
+			Path: path, Seen: []byte("old"), Settle: emptySettleTime,
+			Use: func(_ context.Context, content []byte) error {
+				got = append(got, "use "+string(content))
+				if string(content) == "later" {
+					return ErrLater
+				}
+				return nil
+			},
+			Withdraw: func(_ context.Context, content []byte, _ error) { got = append(got, "withdraw "+string(content)) },
+		}
+		for _, content := range []string{"later", "old", "missing", "old"} {
+			require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+			if content == "missing" {
+				require.NoError(t, os.Remove(path))
+			}
+			began := time.Now()
+			for range 2 {
+				_, _ = file.reload(t.Context()) // the calls show the result
+			}
+			if took := time.Since(began); took != file.Settle || period+took > 15*time.Second {
+				t.Errorf("%s: took %s after a poll, want %s", content, took, file.Settle)
+			}
+		}
+		if diff := cmp.Diff([]string{"use later", "withdraw later", "use later", "use old", "withdraw ", "use old"}, got); diff != "" {
+			t.Errorf("calls (-want +got):\n%s", diff)
+		}
+	})
+}

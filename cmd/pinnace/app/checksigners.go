@@ -46,12 +46,9 @@ func checkSigners(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	config, warnings, err := signers.ReadWithWarnings(content)
+	config, err := signers.Read(content)
 	if err != nil {
 		return err
-	}
-	for _, warning := range warnings {
-		cmd.PrintErrln("warning:", printable(warning))
 	}
 	if errs := signing.Validate(config); len(errs) > 0 {
 		return errors.Join(errs.ToAggregate().Errors()...)

@@ -27,6 +27,7 @@ signers:
 		"valid":         {signer + "  approval: [{name: one, expression: csr.dnsNames.size() == 1}]\n...\n", `is valid`, 0},
 		"expression":    {signer + "  approval: [{name: one, expression: csr.dnsName == 'a'}]\n", `^error: signers\[0\]\.approval\[0\]\.expression: .*dnsName`, 1},
 		"unknown field": {signer + "  maxDurations: 1h\n", `^error: .*maxDurations`, 1},
+		"blank limit":   {signer + "  rules:\n", `^error: signers\[0\]\.rules: .*blank`, 1},
 		"empty":         {"", `^error: .*empty`, 1},
 	} {
 		path := filepath.Join(t.TempDir(), "signers.yaml")

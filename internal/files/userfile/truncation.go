@@ -7,8 +7,10 @@ import (
 	"bytes"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 
+	yamlnode "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/yaml"
 )
 
@@ -20,8 +22,8 @@ var ErrTruncated = errors.New(`the file looks cut short; if you removed its end 
 // endMarker matches YAML's document end marker, if only comments follow it.
 var endMarker = regexp.MustCompile(`\n\.\.\.(\s+(#.*)?)*$`)
 
-// HasEndMarker reports whether a YAML file ends with the line "...", which shows that it is complete.
-func HasEndMarker(content []byte) bool {
+// hasEndMarker reports whether a YAML file ends with the line "...", which shows that it is complete.
+func hasEndMarker(content []byte) bool {
 	text, _ := Text(content) // the file's parser reports the error
 	return endMarker.MatchString(text)
 }
@@ -32,7 +34,7 @@ func CheckTruncation(previous, content []byte) error {
 	before, _ := Text(previous)
 	after, err := Text(content)
 	isPrefix := before != "" && strings.HasPrefix(before, strings.TrimRight(after, " \t\n"))
-	if err != nil || !isPrefix || HasEndMarker(content) {
+	if err != nil || !isPrefix || hasEndMarker(content) {
 		return nil
 	}
 	// Comparing the results is enough, because the previous content was valid.
@@ -42,4 +44,35 @@ func CheckTruncation(previous, content []byte) error {
 		return nil
 	}
 	return ErrTruncated
+}
+
+// OpenEnd reports whether a YAML mapping may be the beginning of its previous content, or of an edited version of that.
+// If it ends inside a list that no bracket closes, OpenEnd also returns the top-level key of that list.
+func OpenEnd(previous, content []byte) (list string, mayBeCut bool) {
+	before, _ := Text(previous)
+	after, _ := Text(content) // the file's parser reports the error
+	endsAsBefore := lastLine(before) == lastLine(after) && !strings.HasPrefix(before, strings.TrimRight(after, " \t\n"))
+	documents, _, _ := parseDocuments(after)
+	if before == "" || endsAsBefore || hasEndMarker(content) || len(documents) == 0 {
+		return "", false
+	}
+	root := documents[0].Content[0]
+	if root.Kind != yamlnode.MappingNode || root.Style&yamlnode.FlowStyle != 0 {
+		return "", false
+	}
+	key, value := root.Content[len(root.Content)-2], root.Content[len(root.Content)-1]
+	if value.Kind != yamlnode.SequenceNode || value.Style&yamlnode.FlowStyle != 0 {
+		return "", true
+	}
+	return key.Value, true
+}
+
+// lastLine ignores comments, empty lines and document markers.
+func lastLine(text string) string {
+	for _, line := range slices.Backward(strings.Split(text, "\n")) {
+		if line = strings.TrimSpace(line); strings.Trim(line, ".-") != "" && line[0] != '#' {
+			return line
+		}
+	}
+	return ""
 }

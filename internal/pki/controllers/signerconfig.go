@@ -12,8 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
@@ -29,6 +31,8 @@ import (
 const (
 	expiryCheckPeriod = 12 * time.Hour
 	fileRetryPeriod   = 15 * time.Second
+	// signersSettleTime lets a slow writer finish, because most beginnings of a signers file are valid.
+	signersSettleTime = 5 * time.Second
 	// maxOpenAttempts allows for a change that is stored and read back, and for a replica that does the same.
 	maxOpenAttempts = 4
 )
@@ -59,6 +63,11 @@ type signerLoader struct {
 	config *apissigners.Configuration
 	files  map[string][]byte
 	stale  bool
+	// withdrawn is what a later file that could not be loaded may no longer grant. pauseReason tells requesters why.
+	withdrawn   apissigners.Withdrawal
+	pauseReason string
+	// granted is current before that withdrawal.
+	granted *signing.Signers
 	// fileCAs holds what the files of each CA contained, and rejectedFiles why some of them are not in use.
 	fileCAs       map[string]certgen.CA
 	rejectedFiles map[string]error
@@ -76,23 +85,29 @@ func (s *signerLoader) subscribe() <-chan struct{} {
 // invalidConfigError is an error in the configuration file itself. Retrying is pointless until that file changes.
 type invalidConfigError struct{ error }
 
-// load reads all files and replaces the current signers. On error the previous signers stay in effect.
+func (e invalidConfigError) Unwrap() error { return e.error }
+
+// load reads all files and activates their signers.
 func (s *signerLoader) load(ctx context.Context) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	if s.file == "" {
+		s.mu.Lock()
+		defer s.mu.Unlock()
 		return s.apply(ctx, s.builtIn, nil, true)
 	}
 	content, err := userfile.Read(s.file)
 	if err != nil {
 		return err
 	}
-	if err := userfile.CheckTruncation(s.files[s.file], content); err != nil {
-		return invalidConfigError{err}
-	}
-	config, warnings, err := apissigners.ReadWithWarnings(content)
+	return s.loadContent(ctx, content)
+}
+
+// loadContent replaces the current signers with those of a signers file. On error the previous signers stay in effect.
+func (s *signerLoader) loadContent(ctx context.Context, content []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	config, err := apissigners.Read(content)
 	if err == nil {
-		err = s.checkLastEntry(config, content)
+		err = apissigners.CheckComplete(s.files[s.file], content)
 	}
 	if err != nil {
 		return invalidConfigError{err}
@@ -101,10 +116,49 @@ func (s *signerLoader) load(ctx context.Context) error {
 		return invalidConfigError{errs.ToAggregate()}
 	}
 	if config.Kind != "" && config.Signers == nil && config.PodSigners == nil {
-		warnings = append(warnings,
-			`the file has no signers, so nothing is signed; if that is intended, add "signers: []"`)
+		userfile.Warnings{`the file has no signers, so nothing is signed; if that is intended, add "signers: []"`}.Log(ctx, s.file)
 	}
-	userfile.Warnings(warnings).Log(ctx, s.file)
+	if err := s.applyWithCAFiles(ctx, config, content); err != nil {
+		return err
+	}
+	if s.pauseReason != "" {
+		s.withdrawn, s.pauseReason = apissigners.Withdrawal{}, ""
+		s.activate()
+		s.notify()
+	}
+	return nil
+}
+
+// withdraw pauses the signers, and drops the approval rules, that differ in a file which could not be loaded.
+func (s *signerLoader) withdraw(ctx context.Context, content []byte, cause error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.withdrawn = apissigners.Withdrawn(s.files[s.file], content)
+	// Other errors can quote the file, which requesters may not read.
+	s.pauseReason = "the signers file cannot be loaded; see the server's log"
+	if errors.Is(cause, userfile.ErrTruncated) {
+		s.pauseReason = "in the signers file, " + cause.Error()
+	}
+	s.activate()
+	s.notify()
+	if len(s.withdrawn.Signers)+len(s.withdrawn.Approvals) > 0 {
+		klog.FromContext(ctx).Error(nil, "Pausing changed signers and approval rules until the signers file is fixed",
+			"signers", sets.List(s.withdrawn.Signers), "approvalRules", s.withdrawn.Approvals)
+	}
+}
+
+// activate publishes the signers. The caller holds mu.
+func (s *signerLoader) activate() { s.current.Store(s.granted.Without(s.withdrawn, s.pauseReason)) }
+
+// reloadCAFiles keeps the configuration in use, because the signers file may be invalid or half written.
+func (s *signerLoader) reloadCAFiles(ctx context.Context, _ []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.applyWithCAFiles(ctx, s.config, s.files[s.file])
+}
+
+// applyWithCAFiles applies a configuration, which was read from content. The caller holds mu.
+func (s *signerLoader) applyWithCAFiles(ctx context.Context, config *apissigners.Configuration, content []byte) error {
 	files := map[string][]byte{s.file: content}
 	// Read the CA files before signing.New does, so that a change in between triggers a reload.
 	for _, authority := range config.Authorities {
@@ -134,7 +188,8 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 	// Update the catalog before the signers. Revocation uses the catalog, so it must list a CA before that CA issues
 	// certificates.
 	s.catalog.Set(config, o.rings)
-	s.current.Store(o.signers)
+	s.granted = o.signers
+	s.activate()
 	certificaterequests.GlobalMetrics().InitSigners(o.signers)
 	s.config, s.files, s.fileCAs = config, files, o.fileCAs
 	s.setRejectedFiles(ctx, o.rejectedFiles)
@@ -183,8 +238,12 @@ func (s *signerLoader) watchFiles(ctx context.Context) {
 	watched := s.loaded()
 	var wg sync.WaitGroup
 	for path, content := range watched {
-		file := &follow.File{Path: path, Seen: content, Use: func(ctx context.Context, _ []byte) error {
-			err := s.load(ctx)
+		file, load := &follow.File{Path: path, Seen: content}, s.reloadCAFiles
+		if path == s.file {
+			file.Settle, file.Withdraw, load = signersSettleTime, s.withdraw, s.loadContent
+		}
+		file.Use = func(ctx context.Context, content []byte) error {
+			err := load(ctx, content)
 			certificaterequests.GlobalMetrics().Reloaded(err)
 			var invalid invalidConfigError
 			if path == s.file && errors.As(err, &invalid) {
@@ -198,7 +257,7 @@ func (s *signerLoader) watchFiles(ctx context.Context) {
 				cancel()
 			}
 			return nil
-		}}
+		}
 		wg.Go(func() { file.Run(ctx) })
 	}
 	<-ctx.Done()

@@ -6,6 +6,7 @@ package signers
 import (
 	"encoding/json"
 	"errors"
+	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -17,56 +18,64 @@ type rawFields map[string]json.RawMessage
 
 func (f rawFields) isBlank(name string) bool {
 	value := string(f[name])
-	return value == "null" || value == `""` || value == "0"
+	return value == "null" || value == "0" || (strings.HasPrefix(value, `"`) && strings.TrimSpace(f.text(name)) == "")
 }
 
-func (f rawFields) list(name string) []rawFields {
-	var items []rawFields
-	_ = json.Unmarshal(f[name], &items) // checkSchema reports wrong types
+// The accessors ignore a wrong type, which checkSchema reports.
+
+func (f rawFields) text(name string) (text string) {
+	_ = json.Unmarshal(f[name], &text)
+	return text
+}
+
+func (f rawFields) list(name string) (items []rawFields) {
+	_ = json.Unmarshal(f[name], &items)
 	return items
 }
 
-// checkBlankFields warns about blank fields whose default may be more permissive than the author intended. It returns an error
-// for a blank expression or subresource in an approval rule for kubelet CSRs. Such a rule would silently skip one of its two
-// checks, and approve any CSR that passes the other.
-func checkBlankFields(document []byte) (warnings []string, err error) {
-	var root rawFields
-	_ = json.Unmarshal(document, &root) // checkSchema reports wrong types
-	warn := func(fields rawFields, path *field.Path, effect string, names ...string) {
+func fieldsOf(mapping []byte) (fields rawFields) {
+	_ = json.Unmarshal(mapping, &fields)
+	return fields
+}
+
+// checkBlankFields rejects each blank field whose default is not the most restrictive value, or selects another CA.
+func checkBlankFields(document []byte) error {
+	var errs []error
+	check := func(fields rawFields, path *field.Path, names ...string) {
 		for _, name := range names {
 			if fields.isBlank(name) {
-				warnings = append(warnings, path.Child(name).String()+" is blank, so "+effect)
+				errs = append(errs, field.Required(path.Child(name), "must not be blank; set a value or remove the field"))
 			}
 		}
 	}
-	for i, authority := range root.list("authorities") {
-		warn(authority, field.NewPath("authorities").Index(i), "a generated CA is used", "certificateFile")
+	checkRetention := func(parent rawFields, path *field.Path) {
+		check(fieldsOf(parent["retention"]), path.Child("retention"), "pending", "denied", "failed", "issued", "unissued")
 	}
-	warnLimits := func(signer rawFields, path *field.Path) {
-		warn(signer, path, "the default applies", "usages", "keys", "maxDuration")
-		warn(signer, path, "no rules apply", "rules")
-		for j, key := range signer.list("keys") {
-			warn(key, path.Child("keys").Index(j), "the default applies", "minSize", "maxSize")
+	checkLimits := func(signer rawFields, path *field.Path) {
+		check(signer, path, "usages", "keys", "minDuration", "maxDuration", "rules", "crlBaseURL")
+		for i, key := range signer.list("keys") {
+			check(key, path.Child("keys").Index(i), "minSize", "maxSize")
 		}
 	}
-	for i, signer := range root.list("podSigners") {
-		warnLimits(signer, field.NewPath("podSigners").Index(i))
+
+	root := fieldsOf(document)
+	for i, authority := range root.list("authorities") {
+		check(authority, field.NewPath("authorities").Index(i), "certificateFile", "keyFile", "externalKey", "keyAlgorithm", "keySize")
 	}
 	for i, signer := range root.list("signers") {
 		path := field.NewPath("signers").Index(i)
-		warnLimits(signer, path)
-		warn(signer, path, "certificates name no CRL", "crlBaseURL")
-		var signerName string
-		if json.Unmarshal(signer["signerName"], &signerName) != nil || signerName != certificatesv1.KubeAPIServerClientKubeletSignerName {
-			continue
-		}
-		for j, approval := range signer.list("approval") {
-			for _, name := range []string{"expression", "subresource"} {
-				if approval.isBlank(name) {
-					err = errors.Join(err, field.Required(path.Child("approval").Index(j).Child(name), "must not be blank; set a value or remove the field"))
-				}
+		checkLimits(signer, path)
+		checkRetention(signer, path)
+		// Only a rule for kubelets can have two checks, and would approve any CSR that passes the other.
+		if signer.text("signerName") == certificatesv1.KubeAPIServerClientKubeletSignerName {
+			for j, approval := range signer.list("approval") {
+				check(approval, path.Child("approval").Index(j), "expression", "subresource")
 			}
 		}
 	}
-	return warnings, err
+	for i, signer := range root.list("podSigners") {
+		checkLimits(signer, field.NewPath("podSigners").Index(i))
+	}
+	checkRetention(root, nil)
+	return errors.Join(errs...)
 }

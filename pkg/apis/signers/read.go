@@ -17,40 +17,41 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
-// Read is like ReadWithWarnings, but discards the warnings.
+// Read decodes a YAML or JSON file without applying defaults. The error lists each field that is unknown, duplicated, of the
+// wrong type or a blank limit. Values are checked later by Validate, and CA files and CEL expressions by signing.New.
 func Read(content []byte) (*Configuration, error) {
-	config, _, err := ReadWithWarnings(content)
-	return config, err
-}
-
-// ReadWithWarnings decodes a YAML or JSON file without applying defaults. It warns about blank fields whose default may be more
-// permissive than intended. The error lists each field that is unknown, duplicated or of the wrong type. Values are checked later
-// by Validate, and CA files and CEL expressions by signing.New.
-func ReadWithWarnings(content []byte) (*Configuration, []string, error) {
-	checked, syntaxErr := userfile.YAML(content)
-	if syntaxErr == nil {
-		content = checked
-	}
-	// If possible, continue decoding after a syntax error, so that all errors are reported at once.
-	document, err := yaml.YAMLToJSON(content)
-	switch {
-	case err != nil && stdjson.Valid(content): // some JSON escape sequences are invalid in YAML
-		document = content
-	case err != nil && syntaxErr != nil:
-		return nil, nil, syntaxErr
-	case err != nil:
-		return nil, nil, fmt.Errorf("invalid YAML: %w", err)
+	document, source, syntaxErr := toJSON(content)
+	if document == nil {
+		return nil, syntaxErr
 	}
 	config := &Configuration{}
 	unknownFields, err := json.UnmarshalStrict(document, config)
 	if schemaErrs := checkSchema(document, reflect.TypeFor[Configuration](), nil); len(schemaErrs) > 0 {
 		err = errors.Join(schemaErrs...)
 	}
-	warnings, blankErr := checkBlankFields(document)
-	if err := errors.Join(syntaxErr, errors.Join(unknownFields...), err, blankErr, checkFoldedComments(config, string(content))); err != nil {
-		return nil, nil, err
+	if err := errors.Join(syntaxErr, errors.Join(unknownFields...), err, checkBlankFields(document), checkFoldedComments(config, source)); err != nil {
+		return nil, err
 	}
-	return config, warnings, nil
+	return config, nil
+}
+
+// toJSON converts a file, and also returns its text. If possible, it returns a document despite a syntax error, so that all
+// errors are reported at once.
+func toJSON(content []byte) (document []byte, source string, _ error) {
+	checked, syntaxErr := userfile.YAML(content)
+	if syntaxErr == nil {
+		content = checked
+	}
+	document, err := yaml.YAMLToJSON(content)
+	switch {
+	case err != nil && stdjson.Valid(content): // some JSON escape sequences are invalid in YAML
+		document = content
+	case err != nil && syntaxErr != nil:
+		return nil, "", syntaxErr
+	case err != nil:
+		return nil, "", fmt.Errorf("invalid YAML: %w", err)
+	}
+	return document, string(content), syntaxErr
 }
 
 // celStringOrComment captures a CEL comment in group 1. It also matches string literals, so that the "//" in a quoted URL is not

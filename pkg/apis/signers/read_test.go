@@ -19,7 +19,7 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		approval = kubelet + "approval:\n  - name: a\n    subresource: nodeclient\n    expression: "
 		pod      = "podSigners:\n- signerName: example.com/a\n  "
 		tag      = `line 9: YAML reads a value that starts with "!" as a tag; quote it`
-		loads    = "<nil> []"
+		loads    = "<nil>"
 	)
 	for name, tt := range map[string]struct{ content, want string }{
 		"negation":              {approval + "!csr.subject.commonName.startsWith('system:node:control-')", tag},
@@ -31,12 +31,20 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"comment in a block":    {approval + "|\n      true // nodes\n      && false\n", loads},
 		"folded URL":            {approval + ">\n      csr.uris[0] == 'spiffe://a'\n      && false // nodes\n", loads},
 		"empty subresource":     {kubelet + "approval: [{name: a, subresource: '', expression: 'true'}]", "subresource: Required"},
-		"null usages":           {signer + "usages:\n  # - server auth", "<nil> [signers[0].usages is blank"},
-		"null keys":             {kubelet + "keys: ~", "<nil> [signers[0].keys is blank"},
-		"null duration":         {signer + "maxDuration:", "<nil> [signers[0].maxDuration is blank"},
-		"zero size":             {signer + "keys: [{algorithm: RSA, maxSize: 0}]", "<nil> [signers[0].keys[0].maxSize is blank"},
-		"empty CA paths":        {"authorities: [{name: a, certificateFile: '', keyFile: ''}]", "<nil> [authorities[0].certificateFile is blank"},
-		"null rules":            {signer + "rules:", "<nil> [signers[0].rules is blank"},
+		"null usages":           {signer + "usages:\n  # - server auth", "signers[0].usages: Required"},
+		"null keys":             {kubelet + "keys: ~", "signers[0].keys: Required"},
+		"null duration":         {signer + "maxDuration:", "signers[0].maxDuration: Required"},
+		"zero size":             {signer + "keys: [{algorithm: RSA, maxSize: 0}]", "signers[0].keys[0].maxSize: Required"},
+		"empty CA paths":        {"authorities: [{name: a, certificateFile: '', keyFile: ''}]", "authorities[0].certificateFile: Required"},
+		"null rules":            {signer + "rules:", "signers[0].rules: Required"},
+		"empty minimum":         {signer + "minDuration: ''", "signers[0].minDuration: Required"},
+		"blank CRL URL":         {signer + "crlBaseURL: ' '", "signers[0].crlBaseURL: Required"},
+		"null pod rules":        {pod + "rules:", "podSigners[0].rules: Required"},
+		"null pod duration":     {pod + "maxDuration:", "podSigners[0].maxDuration: Required"},
+		"null retention period": {"retention:\n  issued:", "retention.issued: Required"},
+		"null external key":     {"authorities:\n- name: a\n  externalKey:", "authorities[0].externalKey: Required"},
+		"null key size":         {"authorities:\n- name: a\n  keySize:", "authorities[0].keySize: Required"},
+		"no approval left":      {signer + "approval:", loads},
 		"unused subresource":    {signer + "approval: [{name: a, subresource: '', expression: 'true'}]", loads},
 		"harmless blanks":       {signer + "rules: []\n  approval: []\n  extensions:\n  retention:", loads},
 		"final separator":       {signer + "\n---\n", loads},
@@ -54,11 +62,11 @@ func TestSyntaxNeverChangesAPolicySilently(t *testing.T) {
 		"empty SAN type":        {signer + "extraSANTypes: ['']", "must be UPN"},
 		"names for kubelets":    {kubelet + "extraSANTypes: [UPN]", "extraSANTypes: Forbidden"},
 	} {
-		config, warnings, err := signers.ReadWithWarnings([]byte(header + tt.content))
+		config, err := signers.Read([]byte(header + tt.content))
 		if err == nil {
 			err = signers.Validate(signers.WithDefaults(config)).ToAggregate()
 		}
-		if got := fmt.Sprint(err, warnings); !strings.Contains(got, tt.want) {
+		if got := fmt.Sprint(err); !strings.Contains(got, tt.want) {
 			t.Errorf("%s: got %v, want %s", name, got, tt.want)
 		}
 	}

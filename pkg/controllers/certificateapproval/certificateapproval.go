@@ -77,6 +77,10 @@ func (c *Controller) handle(ctx context.Context, work certificaterequests.Work) 
 		}
 		return 0, nil
 	}
+	if err := signer.Paused(); err != nil { // the reload that ends the pause queues the CSR again
+		c.config.Events.Eventf(csr, corev1.EventTypeWarning, "SignerPaused", "Waiting, because %v", err)
+		return 0, nil
+	}
 	verdict, err := signer.Approve(csr, func(subresource apissigners.Subresource) (bool, error) {
 		return c.requestorMay(ctx, csr, authorizationv1.ResourceAttributes{Verb: "create", Resource: resource, Subresource: string(subresource)})
 	})

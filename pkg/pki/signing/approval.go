@@ -37,6 +37,9 @@ func (v Verdict) Explanation() string {
 func (s *Signer) Approve(
 	csr *certificatesv1.CertificateSigningRequest, mayCreate func(signers.Subresource) (bool, error),
 ) (verdict Verdict, undecided error) {
+	if s.paused != nil {
+		return verdict, s.paused
+	}
 	for _, rule := range s.approvals {
 		matches, err := rule.Matches(csr)
 		if err != nil {

@@ -42,6 +42,7 @@ type PodSigner struct {
 	clock     clock.PassiveClock
 
 	compromised keyBlocklist
+	paused      error
 }
 
 // PodCertificate is the outcome of PodSigner.Issue.
@@ -150,6 +151,9 @@ func (s *PodSigner) checkSeparateRoot(signer string, ca *authority) error {
 // Issue signs a PodCertificateRequest that kube-apiserver has validated. A *Refusal denies the request permanently for that pod.
 // Problems with the CA are therefore returned as ordinary errors, which the caller retries.
 func (s *PodSigner) Issue(request *certificatesv1.PodCertificateRequest) (PodCertificate, error) {
+	if s.paused != nil {
+		return PodCertificate{}, s.paused
+	}
 	public, err := s.admit(request)
 	if err != nil {
 		return PodCertificate{}, err

@@ -33,6 +33,7 @@ type Signer struct {
 	clock     clock.PassiveClock
 
 	compromised keyBlocklist
+	paused      error
 	// verifiedRequest is a spec.request whose signature is not checked.
 	verifiedRequest []byte
 }
@@ -119,6 +120,9 @@ func (s *Signer) Issue(csr *certificatesv1.CertificateSigningRequest) (Result, e
 func (s *Signer) issue(csr *certificatesv1.CertificateSigningRequest, ca *authority) (Result, error) {
 	if name := csr.Spec.SignerName; name != s.config.SignerName && signername.Wildcard(name) != s.config.SignerName {
 		return Result{}, fmt.Errorf("signer %q does not handle %q", s.config.SignerName, name)
+	}
+	if s.paused != nil {
+		return Result{}, s.paused
 	}
 	request, err := parseRequest(csr)
 	if err != nil {

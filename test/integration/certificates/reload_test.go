@@ -63,7 +63,7 @@ signers: [{signerName: example.com/*, authority: people, approval: [`, "DIR", di
 	s.configure(t, with(`{name: b, expression: request.username == 'nobody'}`))
 	issuedBy("a", first)
 
-	// An invalid configuration is ignored.
+	// An invalid configuration approves nothing new, and the signer keeps signing.
 	s.configure(t, with(`{name: b, expression: "true"}, {name: c, expresion: "true"}`))
 	require.Poll(t, func() string {
 		exported, err := s.client.Discovery().RESTClient().Get().AbsPath("/metrics").DoRaw(t.Context())

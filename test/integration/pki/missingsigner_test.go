@@ -40,13 +40,19 @@ func TestSignersFileIsCutShort(t *testing.T) {
 	}
 
 	reload(header, "failure")
-	s.mustRenew(t, enrolled)
+	require.Eventually(t, func() error {
+		if _, err := s.renew(t, enrolled, func(o *order) { o.dryRun = true }); err == nil {
+			return errors.New("the missing signer still signs")
+		}
+		return nil
+	})
+	s.wantNoRenewal(t, enrolled, http.StatusServiceUnavailable, "is paused")
 
 	reload(header+"authorities: [{name: devices}]\n...\n", "success")
 	s.wantNoRenewal(t, enrolled, http.StatusServiceUnavailable, `does not run signer "example.com/device"`)
 	s.wantNoRenewal(t, optedIn, http.StatusServiceUnavailable, `does not run signer "example.com/renewing"`)
 	s.kill(t)
-	wantMessages(t, s.process.Stderr.String(), "keeping previous configuration", "looks cut short")
+	wantMessages(t, s.process.Stderr.String(), "Pausing changed signers", "looks cut short")
 
 	// Startup has no previous configuration to keep.
 	require.NoError(t, os.WriteFile(file, []byte(header), 0o600))
