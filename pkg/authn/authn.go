@@ -62,6 +62,8 @@ type Config struct {
 type Authenticator struct {
 	authenticator.Request
 
+	// tokens is nil without a token file.
+	tokens   *tokenFile
 	watchers []*follow.File
 	cancel   context.CancelFunc
 }
@@ -93,6 +95,7 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 		}
 		// Unlike kube-apiserver, do not cache static tokens. A cache would not be faster, and would keep removed tokens valid.
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
+		a.tokens = tokens
 		a.watchers = append(a.watchers, watcher)
 	}
 	if config.ServiceAccountTokens != nil {

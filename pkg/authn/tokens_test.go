@@ -143,8 +143,8 @@ func TestTokenFile(t *testing.T) {
 		return ""
 	})
 
-	// If the new file is invalid, the previous tokens remain valid.
-	write(t, path, "half a line\n")
+	// If the new file is invalid, its unchanged tokens remain valid.
+	write(t, path, "open,bob,8\nhalf a line\n")
 	a.awaitLog(t, "must have at least 3 columns")
 	if got, want := describeUserOrError(a, request(t, "/apis", "open")), "bob uid=8"+authenticated; got != want {
 		t.Errorf("after an invalid file: %s, want %s", got, want)

@@ -68,6 +68,9 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = genericapiserver.DefaultBuildHandlerChain(handler, config)
 
 	// The following filters run before authentication and audit, so they must never reject a request.
+	if c.authenticator != nil {
+		handler = c.authenticator.EndWithdrawnWatches(handler, config.LongRunningFunc)
+	}
 	if c.proxied {
 		handler = filters.WithProxyDetection(handler)
 	}
