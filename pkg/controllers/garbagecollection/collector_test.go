@@ -154,6 +154,32 @@ func TestFailuresAreRetried(t *testing.T) {
 	}
 }
 
+func TestOwnerNameIsNeverAPath(t *testing.T) {
+	t.Parallel()
+	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			if path := r.URL.Path; strings.Contains(path, "elsewhere") || strings.HasSuffix(path, "/default") || strings.HasSuffix(path, "/default/daemonsets") {
+				t.Errorf("the collector sent %s %s", r.Method, path)
+			}
+			return next.RoundTrip(r)
+		})
+	})
+	names := []string{"../../elsewhere/daemonsets/owner", "elsewhere/status", "%2e%2e%2felsewhere", "..", "."}
+	for i, name := range names {
+		s.create("dependent-"+strconv.Itoa(i), metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: name, UID: "nobody"})
+	}
+	// The dependents are ahead of these in the queue. RBAC allows a name such as the second.
+	s.createGarbage("garbage")
+	s.gone("garbage")
+	s.create("odd", metav1.OwnerReference{APIVersion: "rbac.authorization.k8s.io/v1", Kind: "Role", Name: "a:b..c?d #e", UID: "nobody"})
+	s.gone("odd")
+	for i, name := range names {
+		if _, err := s.apps.ControllerRevisions("default").Get(t.Context(), "dependent-"+strconv.Itoa(i), metav1.GetOptions{}); err != nil {
+			t.Errorf("the dependent of %q: %v", name, err)
+		}
+	}
+}
+
 // If an object is updated constantly, every delete with a resourceVersion precondition fails. It must still be collected.
 func TestGarbageIsCollectedWhileItIsWritten(t *testing.T) {
 	t.Parallel()

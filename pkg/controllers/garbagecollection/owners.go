@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/controllers/internal/metadatalist"
@@ -40,6 +41,10 @@ func (c *Collector) newOwners(dependent *metav1.PartialObjectMetadata) *ownerRes
 
 // find returns an owner, or nil if it does not exist.
 func (o *ownerResolver) find(ctx context.Context, reference metav1.OwnerReference) (*object, error) {
+	// Validation accepts any name in a reference, and the metadata client would join it into the path unchecked.
+	if len(rest.IsValidPathSegmentName(reference.Name)) > 0 {
+		return nil, errUnresolvable
+	}
 	kind := o.collector.kindOf(reference)
 	if kind == nil {
 		return nil, o.collector.checkUnservedOwner(ctx, reference, o.dependent.Namespace)
