@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 
 	"google.golang.org/grpc/grpclog"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
@@ -22,8 +23,11 @@ import (
 // k8s.io/apiserver logs a dozen of them at every startup. Warnings must therefore be logged with logger.Error; logr has no warning level.
 func applyLogs(config *logsapi.LoggingConfiguration, stderr io.Writer) error {
 	stream := stderr
+	if config.Format == logsapi.DefaultLogFormat {
+		stream = escapingWriter{out: stream}
+	}
 	if config.Verbosity == 0 && config.Format == logsapi.DefaultLogFormat {
-		stream = quietWriter{out: stderr}
+		stream = quietWriter{out: stream}
 		// gRPC warns about every failed connection to etcd, which the server already reports.
 		grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, stderr))
 	}
@@ -58,4 +62,26 @@ func (w quietWriter) Write(entry []byte) (int, error) {
 		return len(entry), nil
 	}
 	return w.out.Write(entry)
+}
+
+// escapingWriter keeps the text of users and webhooks from controlling a terminal, or from passing for an entry of its own.
+// klog quotes neither formatted messages nor values of several lines.
+type escapingWriter struct {
+	out io.Writer
+}
+
+func (w escapingWriter) Write(entry []byte) (int, error) {
+	var escaped bytes.Buffer
+	for line := range strings.Lines(string(entry)) {
+		text := strings.TrimLeft(line, " \t")
+		indentation := line[:len(line)-len(text)]
+		if escaped.Len() > 0 && indentation == "" {
+			indentation = "\t"
+		}
+		escaped.WriteString(indentation + printable(strings.TrimSuffix(text, "\n")) + "\n")
+	}
+	if _, err := w.out.Write(escaped.Bytes()); err != nil {
+		return 0, err
+	}
+	return len(entry), nil
 }
