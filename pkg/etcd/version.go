@@ -14,6 +14,11 @@ import (
 // lists and consistent lists from the watch cache depend on them.
 const minExternalVersion = "3.5.13"
 
+func isTooOld(version string) bool {
+	parsed, err := utilversion.ParseGeneric(version)
+	return err == nil && parsed.LessThan(utilversion.MustParseGeneric(minExternalVersion))
+}
+
 func (x *External) warnAboutOldMembers(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, keepAliveTimeout)
 	defer cancel()
@@ -24,7 +29,7 @@ func (x *External) warnAboutOldMembers(ctx context.Context) {
 			if err != nil {
 				return
 			}
-			if v, err := utilversion.ParseGeneric(status.Version); err == nil && v.LessThan(utilversion.MustParseGeneric(minExternalVersion)) {
+			if isTooOld(status.Version) {
 				x.logger.Error(nil, "WARNING: This etcd version is not supported, and watches can fail; upgrade etcd",
 					"endpoint", endpoint, "version", status.Version, "minimumVersion", minExternalVersion)
 			}

@@ -54,3 +54,10 @@ func TestExternalWarnsAboutOldMembers(t *testing.T) {
 		}
 	}
 }
+
+func TestOldEtcdCannotShowProgress(t *testing.T) {
+	t.Parallel()
+	if err := (&External{version: "3.5.12"}).CheckProgress(t.Context()); err == nil || !strings.Contains(err.Error(), "3.5.13 or later") {
+		t.Errorf("got %v, want an error that names the minimum version", err)
+	}
+}

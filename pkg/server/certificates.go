@@ -16,6 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/services"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // configClock reads Config.Clock on every call, because callers may replace that clock until they call Complete.
@@ -42,6 +43,11 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 	acmeURL, acmeAddress, err := o.ACME.Parse(c.options.SecureServing.BindAddress)
 	if err != nil {
 		return err
+	}
+	if external, ok := c.backend.(*etcd.External); ok {
+		if err := external.CheckProgress(ctx); err != nil {
+			return err
+		}
 	}
 	hold, err := c.openHold(ctx)
 	if err != nil {

@@ -200,6 +200,9 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 	} else if err := c.openEtcd(ctx); err != nil {
 		return nil, err
 	}
+	if err := c.checkNoUnservedObjects(ctx); err != nil {
+		return nil, err
+	}
 	servingCert, err := c.mode.prepareCertificates(ctx)
 	if err != nil {
 		return nil, err
@@ -240,6 +243,9 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	secureServing := *c.options.SecureServing.SecureServingOptions
 	secureServing.Listener, secureServing.ServerCert = c.listener, servingCert
 	if err := configfiles.ApplyServing(ctx, secureServing, config); err != nil {
+		return nil, err
+	}
+	if err := c.checkTLS(ctx, config.SecureServing); err != nil {
 		return nil, err
 	}
 	config.PublicAddress = serving.PublicAddress(secureServing.BindAddress)

@@ -4,26 +4,21 @@
 package server
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"slices"
 
-	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	genericadmission "k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
 	webhookinit "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/util/webhook"
-	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -35,9 +30,8 @@ type delegation struct {
 
 // newGenericServer creates the generic server. If custom resources are enabled, their server handles the paths that it does not
 // know. Destroying the generic server also destroys that delegate.
-func (c CompletedConfig) newGenericServer(ctx context.Context, notFound http.Handler) (*genericapiserver.GenericAPIServer, error) {
+func (c CompletedConfig) newGenericServer(notFound http.Handler) (*genericapiserver.GenericAPIServer, error) {
 	if !c.options.CustomResources {
-		c.reportUnservedObjects(ctx)
 		return c.generic.New("pinnace", genericapiserver.NewEmptyDelegateWithCustomHandler(notFound))
 	}
 	delegate, err := customresources.New(customresources.Config{
@@ -108,26 +102,4 @@ func orDNS(resolver webhook.ServiceResolver) webhook.ServiceResolver {
 		return resolver
 	}
 	return webhook.NewDefaultServiceResolver()
-}
-
-// reportUnservedObjects tells the user why stored custom resources seem to be gone, and that stored webhooks have no effect.
-func (c *Config) reportUnservedObjects(ctx context.Context) {
-	catalog, err := c.newCustomKinds()
-	if err != nil || catalog == nil || c.options.Cluster != nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, c.options.Etcd.StorageConfig.HealthcheckTimeout)
-	defer cancel()
-	for _, stored := range []struct {
-		resource schema.GroupResource
-		message  string
-	}{
-		{customkinds.DefinitionResource().GroupResource(), "Stored CustomResourceDefinitions and their objects are kept, but not served without --enable-custom-resources"},
-		{admissionregistrationv1.Resource("mutatingwebhookconfigurations"), "Stored mutating webhooks are not called without --enable-custom-resources"},
-		{admissionregistrationv1.Resource("validatingwebhookconfigurations"), "Stored validating webhooks are not called without --enable-custom-resources"},
-	} {
-		if count, err := catalog.Count(ctx, stored.resource, ""); err == nil && count > 0 {
-			klog.FromContext(ctx).Error(nil, stored.message, "count", count)
-		}
-	}
 }

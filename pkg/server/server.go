@@ -30,7 +30,7 @@ type Server struct {
 // New creates a server and installs its API groups. It takes ownership of the configuration's resources, and
 // releases them on error.
 func New(ctx context.Context, c CompletedConfig) (*Server, error) {
-	generic, err := c.newGenericServerWithNotFound(ctx)
+	generic, err := c.newGenericServerWithNotFound()
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("creating the generic API server: %w", err), c.Close(ctx))
 	}

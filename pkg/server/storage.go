@@ -87,6 +87,9 @@ func (c *Config) openEtcd(ctx context.Context) error {
 	if err := waitForEtcd(ctx, external, o.ServerRun.StorageInitializationTimeout); err != nil {
 		return err
 	}
+	if err := c.checkNotClusterEtcd(ctx, external); err != nil {
+		return err
+	}
 	if o.Cluster != nil {
 		// Wait before any key is read from a Secret, because a restore replaces the Secrets too.
 		database := backup.Database{KV: external.KV(), Prefix: config.Prefix, GroupSuffix: o.Cluster.GroupSuffix}

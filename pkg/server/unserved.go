@@ -4,8 +4,6 @@
 package server
 
 import (
-	"context"
-
 	genericapifilters "k8s.io/apiserver/pkg/endpoints/filters"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/util/notfoundhandler"
@@ -14,10 +12,10 @@ import (
 )
 
 // newGenericServerWithNotFound creates the generic server, and sets its response to requests that match no route.
-func (c CompletedConfig) newGenericServerWithNotFound(ctx context.Context) (*genericapiserver.GenericAPIServer, error) {
+func (c CompletedConfig) newGenericServerWithNotFound() (*genericapiserver.GenericAPIServer, error) {
 	notFound := notfoundhandler.New(c.Generic.Serializer, genericapifilters.NoMuxAndDiscoveryIncompleteKey)
 	if c.options.Cluster != nil || c.options.TestKinds() != nil {
-		return c.newGenericServer(ctx, notFound) // the cluster, or this server, has the other kinds
+		return c.newGenericServer(notFound) // the cluster, or this server, has the other kinds
 	}
 	responder := unserved.New(unserved.Config{
 		Serializer:      c.Generic.Serializer,
@@ -25,7 +23,7 @@ func (c CompletedConfig) newGenericServerWithNotFound(ctx context.Context) (*gen
 		CustomResources: c.options.CustomResources,
 		EmptyLists:      !c.options.Test.NoEmptyLists,
 	})
-	generic, err := c.newGenericServer(ctx, responder.WrapNotFound(notFound))
+	generic, err := c.newGenericServer(responder.WrapNotFound(notFound))
 	if err != nil {
 		return nil, err
 	}

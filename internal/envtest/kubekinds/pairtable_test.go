@@ -75,7 +75,7 @@ func pairs() map[string]pair {
 			encryption-provider-config=DIR/encryption.yaml encryption-provider-config-automatic-reload=true enable-custom-resources=true`},
 		"backups":       {flags: "backup-dir=DIR/backups backup-interval=1h backup-retention=1"},
 		"external-etcd": {flags: "etcd-servers=ETCD bind-address=0.0.0.0", onlyIn: []string{"package"}},
-		"tls": {flags: `tls-min-version=VersionTLS12 tls-cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 tls-curve-preferences=29
+		"tls": {flags: `tls-min-version=VersionTLS12 tls-cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 tls-curve-preferences=29
 			serving-names=api.example.test tls-sni-cert-key=DIR/tls.crt,DIR/tls.key:sni.example.test external-hostname=localhost`},
 		"own-certificate": {flags: "tls-cert-file=DIR/tls.crt tls-private-key-file=DIR/tls.key daemonset-namespaces=default"},
 		"serving": {flags: `cors-allowed-origins=//example\.test$ goaway-chance=0.001 livez-grace-period=1s max-mutating-requests-inflight=100

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/pflag"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
-	cliflag "k8s.io/component-base/cli/flag"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/pkg/authn"
@@ -58,8 +57,7 @@ func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&a.Anonymous, "anonymous-auth", a.Anonymous,
 		"If true, requests without credentials are authenticated as system:anonymous in group system:unauthenticated. If false, they are rejected, "+
 			"including health probes.")
-	anonymous := flags.Lookup("anonymous-auth")
-	anonymous.Value = cliflag.NewTracker(anonymous.Value, &a.AnonymousSet)
+	track(flags.Lookup("anonymous-auth"), &a.AnonymousSet)
 	flags.StringSliceVar(&a.APIAudiences, "api-audiences", a.APIAudiences,
 		"Comma-separated token audiences that identify this server. A TokenReview for other audiences is not authenticated.")
 	flags.StringVar(&a.ConfigurationFile, "authentication-config", a.ConfigurationFile,

@@ -74,6 +74,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	pick(storage, o.Etcd.AddFlags,
 		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
 		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
+	track(storage.Lookup("etcd-prefix"), &o.EtcdPrefixSet)
 	o.Backup.addFlags(storage)
 	if o.Cluster != nil && o.extension.StoresNothing() {
 		// The flags remain valid, so that a server keeps starting when it stops storing its last kind.
@@ -92,7 +93,9 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	}
 	if o.Cluster == nil {
 		apis.BoolVar(&o.CustomResources, "enable-custom-resources", o.CustomResources,
-			"If true, serve CustomResourceDefinitions and admission webhooks. The server then connects to the webhook URLs that they name.")
+			"If true, serve CustomResourceDefinitions and admission webhooks. The server then connects to the webhook URLs that they name. "+
+				"Once any are stored, the server starts only if this flag is set, to true or false.")
+		track(apis.Lookup("enable-custom-resources"), &o.CustomResourcesSet)
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+
@@ -161,6 +164,7 @@ func overrideUsage(sets *cliflag.NamedFlagSets) {
 		"audit-policy-file":              "File with an audit Policy. Defaults to the output of \"pinnace audit-policy\".",
 		"enable-priority-and-fairness":   "If true, requests over the in-flight limits wait in per-user queues. If false, they get 429 immediately.",
 		"encryption-provider-config":     "File with an EncryptionConfiguration for encrypting resources in etcd.",
+		"etcd-prefix":                    "Prefix of all keys in etcd. A standalone server needs this flag if the default prefix holds a Kubernetes cluster.",
 		"max-mutating-requests-inflight": "Maximum number of mutating requests in flight, or 0 for no limit." + inflight,
 		"max-requests-inflight":          "Maximum number of non-mutating requests in flight, or 0 for no limit." + inflight,
 		"tls-private-key-file":           "PEM private key for --tls-cert-file.",
@@ -185,6 +189,9 @@ func pick(flags *pflag.FlagSet, addAll func(*pflag.FlagSet), names ...string) {
 		}
 	}
 }
+
+// track records whether a flag is given, even with its default value.
+func track(flag *pflag.Flag, given *bool) { flag.Value = cliflag.NewTracker(flag.Value, given) }
 
 // byteCount is an integer flag whose error converts a quantity, which users know from Kubernetes' manifests.
 type byteCount struct{ pflag.Value }

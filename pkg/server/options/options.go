@@ -52,6 +52,9 @@ type Options struct {
 	DataDir string
 	// QuotaBytes is the storage quota of embedded etcd.
 	QuotaBytes int64
+	// EtcdPrefixSet is true if the prefix in Etcd was chosen explicitly. Otherwise a standalone server does not start if
+	// StoragePrefix holds a Kubernetes cluster.
+	EtcdPrefixSet bool
 	// Backup configures scheduled backups.
 	Backup Backup
 	// ServingNames are additional DNS names and IP addresses for the generated serving certificate.
@@ -84,6 +87,9 @@ type Options struct {
 	// It is off by default, because webhooks make the process that holds the CA keys open connections.
 	// It must be false in aggregated mode.
 	CustomResources bool
+	// CustomResourcesSet is true if CustomResources was chosen explicitly. Otherwise a server without custom resources does not
+	// start if its database has CustomResourceDefinitions or webhook configurations.
+	CustomResourcesSet bool
 	// ImportCRDs names groups of the Extension whose objects are copied from the cluster's CustomResourceDefinitions at startup.
 	// It applies only in aggregated mode.
 	ImportCRDs []string

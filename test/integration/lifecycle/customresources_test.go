@@ -372,7 +372,7 @@ func TestCustomResourcesSurviveDisablingAndRestore(t *testing.T) {
 				t.Errorf("%s mentions apiextensions", path)
 			}
 		}
-	})
+	}, enableCustomResources+"=false")
 	archive, _ := runOnDataDir(t, dir, nil, "backup", "-")
 	runOnDataDir(t, restored, archive, "restore", "-")
 	with(restored, func(w widgets) {

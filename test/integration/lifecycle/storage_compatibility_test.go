@@ -168,7 +168,7 @@ func interchangeServers(t *testing.T) (theirs, ours comparedServer, etcd *client
 		}
 	})
 	// Disable Pinnace's controllers. They would finalize a namespace that still has objects of kinds that Pinnace does not serve.
-	environment := &envtest.Environment{Args: []string{"--controllers=", "--etcd-servers=" + cluster.EtcdEndpoint()}}
+	environment := &envtest.Environment{Args: []string{"--controllers=", "--etcd-servers=" + cluster.EtcdEndpoint(), "--etcd-prefix=/registry"}}
 	ts.StartEnvironment(t, environment)
 	newComparedServer := func(name string, user func(string, ...string) (*rest.Config, error)) comparedServer {
 		config, err := user("interchange", "system:masters")
