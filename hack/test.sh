@@ -32,7 +32,7 @@ longest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./
 in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
 # These tests run last, one package at a time. Their largest requests take about a second of CPU time each, and beside
 # the other tests they can exceed the server's fixed timeout.
-alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetManagedFieldsTooLong|DaemonSetSizes)$'
+alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes)$'
 alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset})
 
 # go_test runs go test with the arguments after the first, which names its results file.

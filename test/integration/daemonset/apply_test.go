@@ -342,14 +342,14 @@ func TestDaemonSetManagedFieldsCleared(t *testing.T) {
 	}
 }
 
-// The server ignores managedFields that would take minutes to parse.
+// The server ignores managedFields with more items than it tracks, because the time to parse them grows with the square of their number.
 func TestDaemonSetManagedFieldsTooLong(t *testing.T) {
 	t.Parallel()
-	ts.SkipIfExternal(t, "kube-apiserver returns 504 after 30 seconds")
+	ts.SkipIfExternal(t, "kube-apiserver has no such limit")
 	ns := ts.NewNamespace(t)
 	path := ts.DaemonSetPath(ns, "d")
 	var fields strings.Builder
-	for i := 300_000; i > 100_000; i-- {
+	for i := 16_000; i > 0; i-- { // the limit is 15,000
 		fmt.Fprintf(&fields, `,"v:%d":{}`, i)
 	}
 	list := `[{"manager":"z","operation":"Update","apiVersion":"apps/v1","fieldsType":"FieldsV1","fieldsV1":{` + fields.String()[1:] + `}}]`
