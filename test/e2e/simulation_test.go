@@ -31,5 +31,5 @@ func compareWithTestCluster(sh *shell) {
 	sh.expect(script, workloadOutcomes)
 	sh.timeout = buildTimeout
 	sh.run(`make -C "$ROOT" build`)
-	sh.expect(`"$ROOT/bin/pinnace" test-cluster --nodes=1 --strict-references -- `+script, workloadOutcomes)
+	sh.expect(`"$ROOT/bin/pinnace" test-cluster --nodes=1 -- `+script, workloadOutcomes)
 }

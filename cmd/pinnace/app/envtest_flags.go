@@ -40,7 +40,7 @@ const emulatedVersionUsage = "Serve the APIs and feature gates of one of the thr
 // changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
 func changedServerFlags(cmd *cobra.Command) (flags []string) {
 	for _, name := range []string{
-		"aggregated", "controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "skip-service-webhooks",
+		"aggregated", "controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "assume-helm-tests", "skip-service-webhooks",
 	} {
 		if cmd.Flags().Changed(name) {
 			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())

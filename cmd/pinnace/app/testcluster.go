@@ -38,8 +38,9 @@ func newTestCluster(o Options) *cobra.Command {
 		Use:   "test-cluster [flags] [-- COMMAND [ARGS]]",
 		Short: "Run a command against a simulated cluster, without containers",
 		Long: `Start a cluster with Kubernetes' scheduler and controllers, and simulated nodes.
-Pods that can be scheduled become ready, but no container runs. Jobs, Helm tests
-and webhooks are assumed to work, and are listed on stderr at the end.
+Pods that can be scheduled become ready, but no container runs. Helm tests
+therefore fail. Jobs, Helm hooks and webhooks are assumed to work, and are listed
+on stderr at the end.
 
 The command gets KUBECONFIG, and its signals and exit code pass through. When it
 ends, a summary explains what is not ready or has no pods. Without a command,
@@ -55,12 +56,14 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	flags.StringVar(&f.dataDir, "data-dir", "", "Directory that keeps the cluster between runs. It must be new, empty or a test cluster's. Defaults to a temporary one.")
 	flags.BoolVar(&f.verbose, "verbose", false, "Print the logs, instead of writing them to server.log in the data directory.")
 	flags.BoolVar(&f.failOnAssumptions, "fail-on-assumptions", false,
-		"Exit with 1 if anything was assumed, such as a Helm test that did not run, even if the command succeeds.")
+		"Exit with 1 if anything was assumed, such as a Job that did not run, even if the command succeeds.")
 	flags.StringArrayVar(&f.serverFlags, "server-flag", nil, serverFlagUsage)
 	flags.String("controllers", "*", "Controllers to run. For example, '*,-scheduler' runs all but the scheduler.")
-	flags.String("emulated-version", "", emulatedVersionUsage)
+	flags.String("emulated-version", "", "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35.")
 	addAggregatedFlags(flags)
-	flags.Bool("strict-references", false, "Keep a pod pending while one of its Secrets or ConfigMaps is missing, instead of reporting that at the end.")
+	flags.Bool("strict-references", true, "Keep a pod pending while one of its Secrets or ConfigMaps is missing. "+
+		"Set it to false if an operator or a Job would create them.")
+	flags.Bool("assume-helm-tests", false, "Count Helm tests as passed, although they do not run.")
 	flags.Bool("skip-service-webhooks", false, "Skip all admission webhooks that name a Service, even if it has no ready pod.")
 	command.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := f.inherit(cmd); err != nil {

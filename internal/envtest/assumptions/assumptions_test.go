@@ -39,7 +39,7 @@ func TestManyJobsHideNoOtherKind(t *testing.T) {
 	all, err := log.List(t.Context())
 	lines := Report(all)
 	want := []string{
-		"  Job 00009", "  and 9990 more", "These objects are missing; with --strict-references, pods wait for them:", "  Secret a/b (for Pod c)",
+		"  Job 00009", "  and 9990 more", "These objects are missing; pods wait for all but pull secrets, unless --strict-references=false:", "  Secret a/b (for Pod c)",
 	}
 	if diff := cmp.Diff(want, lines[maxListed:]); diff != "" || err != nil {
 		t.Errorf("error %v; the last lines (-want +got):\n%s", err, diff)

@@ -20,7 +20,7 @@ func headings() []heading {
 		{Job, "These Jobs did not run, and count as successful:"},
 		{Webhook, "These admission webhooks were not called:"},
 		{APIService, "These APIServices were available, but served nothing:"},
-		{Reference, "These objects are missing; with --strict-references, pods wait for them:"},
+		{Reference, "These objects are missing; pods wait for all but pull secrets, unless --strict-references=false:"},
 		{SharedVolume, "These ReadWriteOnce claims kept several pods on one node; elsewhere, a second node cannot attach them:"},
 		{NoPods, "These workloads started no pod, and count as working:"},
 	}

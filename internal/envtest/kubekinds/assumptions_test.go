@@ -19,7 +19,7 @@ import (
 
 func TestAssumptions(t *testing.T) {
 	t.Parallel()
-	environment := newCluster(2)
+	environment := newCluster(2, "--strict-references=false", "--assume-helm-tests")
 	c := start(t, environment)
 	expect := func(want ...envtest.Assumption) {
 		t.Helper()
@@ -35,6 +35,7 @@ func TestAssumptions(t *testing.T) {
 	c.must("POST", apps+"deployments", replicated("web", 1, needsSecret))
 	expect(envtest.Assumption{Kind: "Reference", Subject: "Secret default/later", Detail: "for Deployment default/web"})
 	c.await("GET", apps+"deployments/web", "", `"availableReplicas":1`)
+	c.await("GET", core+"events?fieldSelector=type=Warning", "", `secret \"later\" not found`)
 	c.must("POST", core+"secrets", "metadata: {name: later}")
 	expect(envtest.Assumption{Kind: "Reference", Subject: `Secret default/later, key "a"`, Detail: "for Deployment default/web"})
 	c.must("PATCH", core+"secrets/later", "stringData: {a: b}")
@@ -70,7 +71,7 @@ func TestAssumptions(t *testing.T) {
 
 func TestAssumptionsAboutJobs(t *testing.T) {
 	t.Parallel()
-	environment := newCluster(1)
+	environment := newCluster(1, "--strict-references=false")
 	c := start(t, environment)
 	template := func(spec string) string { return "{template: {spec: {restartPolicy: Never, " + spec + "}}}" }
 

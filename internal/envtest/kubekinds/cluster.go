@@ -24,7 +24,10 @@ import (
 const clusterServiceRange = "10.96.0.0/16"
 
 // SetClusterNodes implements testkinds.Options.
-func (o *Options) SetClusterNodes(count int) { o.clusterNodes = count }
+func (o *Options) SetClusterNodes(count int) {
+	o.clusterNodes = count
+	o.strictReferences = count > 0
+}
 
 // ClusterControllers implements testkinds.Options.
 func (o *Options) ClusterControllers() []string {
@@ -54,6 +57,8 @@ func (o *Options) validateCluster() error {
 		return errors.New("a test cluster has its own nodes, so --simulated-nodes and SimulatedNodes must be 0")
 	case o.clusterNodes == 0 && o.strictReferences:
 		return errors.New("--strict-references needs a test cluster")
+	case o.clusterNodes == 0 && o.assumeHelmTests:
+		return errors.New("--assume-helm-tests needs a test cluster")
 	}
 	return nil
 }
@@ -78,7 +83,8 @@ func (k *kinds) newCluster() (*cluster, error) {
 		Assumed: &k.options.assumed, APIServices: apiServices,
 		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
 		Config: config, Serves: k.enabled.ResourceEnabled, DataDir: k.DataDir, Version: release, SecretTokens: k.secretTokens,
-		Nodes: k.options.clusterNodes, Enabled: k.RunsController, StrictReferences: k.options.strictReferences,
+		Nodes: k.options.clusterNodes, Enabled: k.RunsController,
+		StrictReferences: k.options.strictReferences, AssumeHelmTests: k.options.assumeHelmTests,
 	}}, err
 }
 

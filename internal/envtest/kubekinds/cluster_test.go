@@ -28,7 +28,7 @@ func TestCluster(t *testing.T) {
 		"Deployment": testDeployment, "StatefulSet": testStatefulSet, "Job": testJobs, "DaemonSet": testDaemonSet, "Pod": testPod,
 		"namespace deletion": testNamespaceDeletion, "broken pods": testBrokenPods, "no pods": testRefusedPods,
 		"anti-affinity": testAntiAffinity, "image": testImageChange, "node failure": testNodeFailure, "Service": testLoadBalancer,
-		"volume": testVolume, "finished Jobs": testFinishedJobs, "CronJob": testCronJob, "Helm": testHelmHooks, "webhook": testServiceWebhook,
+		"volume": testVolume, "finished Jobs": testFinishedJobs, "CronJob": testCronJob, "Helm": testHelmTestsFail, "webhook": testServiceWebhook,
 		"stopped pods": testStoppedPods, "node CSR": testNodeCSR,
 	})
 }
@@ -56,15 +56,16 @@ func testBrokenPods(c client) {
 		{claim, `\"missing\" not found`},
 		{claim + ", nodeName: node-1", "missing or not bound"},
 		{`containers: [{name: c, image: "repo/app:"}]`, "InvalidImageName"},
+		{needsSecret, `secret \"later\" not found`},
+		{mounting("configMap: {name: later}"), `configmap \"later\" not found`},
 	} {
 		name := fmt.Sprint("broken-", i)
 		c.createPod(name, pod.spec)
 		c.await("GET", core+"pods/"+name, "", pod.want)
 		c.want("GET", core+"pods/"+name, "", `"phase":"Pending"`)
 	}
-	c.createPod("warned", needsSecret)
-	c.await("GET", core+"events?fieldSelector=involvedObject.name=warned,type=Warning", "", `secret \"later\" not found`)
-	c.await("GET", core+"pods/warned", "", running)
+	c.createPod("public-image", container+", imagePullSecrets: [{name: later}]")
+	c.await("GET", core+"pods/public-image", "", running)
 }
 
 func testRefusedPods(c client) {
@@ -157,11 +158,34 @@ func testCronJob(c client) {
 	c.await("GET", batch+"jobs", "", `"kind":"CronJob"`)
 }
 
+// createHooks creates a Pod and a Job for Helm's events.
+func (c client) createHooks(name, events string) {
+	c.Helper()
+	metadata := fmt.Sprintf("metadata: {name: %s, annotations: {helm.sh/hook: %q}}", name, events)
+	const spec = "spec: {restartPolicy: Never, " + container + "}"
+	c.must("POST", core+"pods", "{"+metadata+", "+spec+"}")
+	c.must("POST", batch+"jobs", "{"+metadata+", spec: {template: {"+spec+"}}}")
+}
+
+func testHelmTestsFail(c client) {
+	c.createHooks("hook", "pre-install")
+	c.await("GET", core+"pods/hook", "", succeeded)
+	c.await("GET", batch+"jobs/hook", "", `"type":"Complete"`)
+	for name, events := range map[string]string{"test": "test", "legacy": "post-install, test-success"} {
+		c.createHooks(name, events)
+		c.await("GET", core+"pods/"+name, "", `"phase":"Failed"`)
+		c.want("GET", core+"pods/"+name, "", "--assume-helm-tests")
+		c.await("GET", batch+"jobs/"+name, "", `"type":"Failed"`) // without the minutes of its retries
+		c.want("GET", batch+"jobs/"+name, "", "--assume-helm-tests")
+	}
+	c.must("POST", core+"pods", `{metadata: {name: chosen, annotations: {helm.sh/hook: test, simulation.pinnace.dev/pod-state: Succeeded}},
+		spec: {restartPolicy: Never, `+container+"}}")
+	c.await("GET", core+"pods/chosen", "", succeeded)
+}
+
 func testHelmHooks(c client) {
 	for _, hook := range []string{"pre-install", "test"} {
-		metadata, spec := "metadata: {name: "+hook+", annotations: {helm.sh/hook: "+hook+"}}", "spec: {restartPolicy: Never, "+container+"}"
-		c.must("POST", core+"pods", "{"+metadata+", "+spec+"}")
-		c.must("POST", batch+"jobs", "{"+metadata+", spec: {template: {"+spec+"}}}")
+		c.createHooks(hook, hook)
 		c.await("GET", core+"pods/"+hook, "", succeeded)
 		c.await("GET", core+"pods?labelSelector=job-name="+hook, "", succeeded)
 	}
@@ -182,7 +206,7 @@ func testServiceWebhook(c client) {
 
 func TestClusterFlagsAndRestart(t *testing.T) {
 	t.Parallel()
-	first := newCluster(2, "--strict-references")
+	first := newCluster(2)
 	first.DataDir = t.TempDir()
 	c := start(t, first)
 	c.createPod("optional", mounting("configMap: {name: missing, optional: true}")+", nodeName: node-2")

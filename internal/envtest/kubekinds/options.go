@@ -38,9 +38,9 @@ type Options struct {
 	simulatedNodes int
 	runtimeConfig  cliflag.ConfigurationMap
 
-	clusterNodes                          int
-	strictReferences, skipServiceWebhooks bool
-	assumed                               assumptions.Log
+	clusterNodes                                           int
+	strictReferences, assumeHelmTests, skipServiceWebhooks bool
+	assumed                                                assumptions.Log
 
 	serviceRanges      string
 	nodePorts          utilnet.PortRange
@@ -74,10 +74,11 @@ type Defaults struct{}
 // NewOptions implements options.TestKinds.
 func (Defaults) NewOptions() testkinds.Options { return NewOptions(0) }
 
-// AddFlags implements testkinds.Options. All flags but the first six are kube-apiserver's. No command prints their help.
+// AddFlags implements testkinds.Options. All flags but the first seven are kube-apiserver's. No command prints their help.
 func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&o.simulatedNodes, "simulated-nodes", o.simulatedNodes, "")
-	flags.BoolVar(&o.strictReferences, "strict-references", false, "")
+	flags.BoolVar(&o.strictReferences, "strict-references", o.strictReferences, "")
+	flags.BoolVar(&o.assumeHelmTests, "assume-helm-tests", false, "")
 	flags.BoolVar(&o.skipServiceWebhooks, "skip-service-webhooks", false, "")
 	flags.BoolVar(&o.hostsAggregated, "aggregated", o.hostsAggregated, "")
 	flags.StringVar(&o.aggregated.GroupSuffix, "api-group-suffix", "", "")

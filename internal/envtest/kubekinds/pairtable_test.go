@@ -62,7 +62,7 @@ func pairs() map[string]pair {
 		}},
 		"suffix":         {flags: "api-group-suffix=other.example daemonset-namespaces=default", suffix: "other.example"},
 		"nodes":          {flags: "simulated-nodes=2 daemonset-namespaces=default", onlyIn: []string{"package", "envtest"}},
-		"cluster":        {flags: "strict-references=true skip-service-webhooks=true daemonset-namespaces=default", onlyIn: []string{"test-cluster"}},
+		"cluster":        {flags: "strict-references=false assume-helm-tests=true skip-service-webhooks=true daemonset-namespaces=default", onlyIn: []string{"test-cluster"}},
 		"no-controllers": {flags: "controllers= daemonset-namespaces=default"},
 		"gates":          {flags: "feature-gates=AllAlpha=true,AllBeta=true runtime-config=api/all=true daemonset-namespaces=default"},
 		"no-beta":        {flags: "feature-gates=AllBeta=false runtime-config=api/beta=false daemonset-namespaces=default"},

@@ -30,7 +30,7 @@ type Settings map[string][]string
 
 // SettingsOf omits the flags that are meant to differ between runs.
 func SettingsOf(args []string) Settings {
-	perRun := []string{"--controllers", "--strict-references", "--skip-service-webhooks", "--secure-port", "--v", "--vmodule"}
+	perRun := []string{"--controllers", "--strict-references", "--assume-helm-tests", "--skip-service-webhooks", "--secure-port", "--v", "--vmodule"}
 	s := Settings{}
 	for _, arg := range args {
 		if name, _, _ := strings.Cut(arg, "="); !slices.Contains(perRun, name) {

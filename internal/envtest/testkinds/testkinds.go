@@ -47,7 +47,7 @@ type Options interface {
 	AddFlags(*pflag.FlagSet)
 	// AddAdmissionPlugins registers the plugins that act on the kinds, and orders all plugins.
 	AddAdmissionPlugins(*genericoptions.AdmissionOptions)
-	// SetClusterNodes makes the server a test cluster, unless count is 0.
+	// SetClusterNodes makes the server a test cluster, unless count is 0. Call it before AddFlags.
 	SetClusterNodes(count int)
 	// ClusterControllers returns the names that a test cluster adds to --controllers, or nil for another server.
 	ClusterControllers() []string

@@ -144,17 +144,31 @@ func TestTestClusterReportsAssumptions(t *testing.T) {
 	const create = ` kubectl run web --image=a --overrides='{"spec": {"containers": [
 		{"name": "web", "image": "a", "envFrom": [{"secretRef": {"name": "typo"}}]}]}}' >/dev/null; echo $?`
 	const report = `Assumed, because the test cluster runs no containers:
-  These objects are missing; with --strict-references, pods wait for them:
+  These objects are missing; pods wait for all but pull secrets, unless --strict-references=false:
     Secret default/typo (for Pod default/web)
 `
 	runWithTestClusters(t,
-		consoleStep{command: "pinnace test-cluster" + create, output: report + "0\n"},
+		consoleStep{command: "pinnace test-cluster --strict-references=false" + create, output: report + "0\n"},
 		consoleStep{
-			command: "pinnace test-cluster --fail-on-assumptions" + create,
+			command: "pinnace test-cluster --strict-references=false --fail-on-assumptions" + create,
 			output:  report + "error: --fail-on-assumptions is set, and the result rests on assumptions\n1\n",
 		},
 		consoleStep{command: "pinnace test-cluster --fail-on-assumptions kubectl run web --image=a; echo $?", output: "pod/web created\n0\n"},
 	)
+}
+
+func TestTestClusterFailsHelmTests(t *testing.T) {
+	chart := filepath.Join(t.TempDir(), "web")
+	runWithTestClusters(t, consoleStep{
+		command: `helm create ` + chart + ` >/dev/null; pinnace test-cluster --nodes=1 sh -ec '
+			helm install web ` + chart + ` --wait
+			helm test web 2>&1' >/dev/null; echo $?`,
+		output: `Not ready in the test cluster:
+  Pod default/web-test-connection: Failed
+    HelmTestNotRun: Pod was rejected: a test cluster runs no containers; to count Helm tests as passed, pass --assume-helm-tests
+1
+`,
+	})
 }
 
 func TestTestClusterPrintsNoUnrelatedLogs(t *testing.T) {

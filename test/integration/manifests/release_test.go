@@ -29,11 +29,12 @@ const olderChart = "testdata/chart-v0.6.0.tgz"
 // testCluster is a "pinnace test-cluster", which runs Kubernetes' own scheduler and controllers.
 type testCluster struct{ dir string }
 
-func startTestCluster(t *testing.T, nodes int) testCluster {
+func startTestCluster(t *testing.T, nodes int, flags ...string) testCluster {
 	t.Helper()
 	require.Programs(t, "helm", "kubectl")
 	c := testCluster{dir: t.TempDir()}
 	command := exec.CommandContext(t.Context(), ts.Binary(t), "test-cluster", fmt.Sprint("--nodes=", nodes), "--data-dir="+c.dir+"/data")
+	command.Args = append(command.Args, flags...)
 	command.SysProcAttr = kube.DieWithParent()
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	stdout, err := command.StdoutPipe()
@@ -89,7 +90,7 @@ func (c testCluster) placed(t *testing.T, namespace, workload string, pods int) 
 
 func TestChartSpreadsPods(t *testing.T) {
 	t.Parallel()
-	c := startTestCluster(t, 9)
+	c := startTestCluster(t, 9, "--strict-references=false") // the test installs no Secrets
 	nodes := strings.Fields(c.run(t, "kubectl get nodes -o=jsonpath={..metadata.name}"))
 	const apart = `--set-json=etcd.affinity={},affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution=[` +
 		`{"topologyKey":"kubernetes.io/hostname","labelSelector":{"matchLabels":{"app.kubernetes.io/name":"pinnace"}}}]`

@@ -45,6 +45,8 @@ type Cluster struct {
 	Enabled func(name string) bool
 	// StrictReferences keeps a pod pending while one of its Secrets or ConfigMaps is missing.
 	StrictReferences bool
+	// AssumeHelmTests lets Helm tests succeed without running.
+	AssumeHelmTests bool
 	// Assumed receives what the cluster takes for granted.
 	Assumed *assumptions.Log
 	// APIServices is nil if kube-aggregator decides on their availability.

@@ -28,24 +28,19 @@ const maxJobWait = 10 * time.Second
 // completes reports whether a pod belongs to a Job, or is one of Helm's hooks and tests.
 func completes(pod *corev1.Pod) bool {
 	isHook := pod.Annotations[helmHookAnnotation] != "" && pod.Spec.RestartPolicy != corev1.RestartPolicyAlways
-	return isHook || defaultState(pod) == Succeeded
+	return isHook || belongsToJob(pod)
 }
 
-// finalState lets such pods succeed, and records that they did not run.
-func (k *kubelet) finalState(ctx context.Context, pod *corev1.Pod) (string, error) {
-	if !completes(pod) {
-		return Ready, nil
+// completionOf returns what the success of such a pod would assume.
+func (k *kubelet) completionOf(ctx context.Context, pod *corev1.Pod) (assumptions.Assumption, error) {
+	if !belongsToJob(pod) {
+		return completion("Pod", pod.ObjectMeta), nil
 	}
-	assumed := completion("Pod", pod.ObjectMeta)
-	if defaultState(pod) == Succeeded {
-		job, err := k.Client.BatchV1().Jobs(pod.Namespace).Get(ctx, metav1.GetControllerOf(pod).Name, metav1.GetOptions{})
-		if err != nil {
-			return "", err
-		}
-		assumed = completion("Job", job.ObjectMeta)
+	job, err := k.Client.BatchV1().Jobs(pod.Namespace).Get(ctx, metav1.GetControllerOf(pod).Name, metav1.GetOptions{})
+	if err != nil {
+		return assumptions.Assumption{}, err
 	}
-	k.Assumed.Add(assumed)
-	return Succeeded, nil
+	return completion("Job", job.ObjectMeta), nil
 }
 
 // awaitJobs waits until the kubelet or the scheduler has decided on the pods of new Jobs. Otherwise the assumptions of a command

@@ -28,6 +28,8 @@ import (
 	podutil "k8s.io/kubernetes/pkg/api/v1/pod"
 	kubecontroller "k8s.io/kubernetes/pkg/controller"
 	nodeutil "k8s.io/kubernetes/pkg/controller/util/node"
+
+	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 )
 
 const (
@@ -176,11 +178,22 @@ func (k *kubelet) run(ctx context.Context, pod *corev1.Pod, node *corev1.Node) e
 		return k.refuse(ctx, pod, *found)
 	}
 	state := cmp.Or(pod.Annotations[StateAnnotation], node.Annotations[StateAnnotation])
-	if state == "" {
-		if state, err = k.finalState(ctx, pod); err != nil {
+	if state == "" && completes(pod) {
+		assumed, err := k.completionOf(ctx, pod)
+		if err != nil {
 			return err
 		}
+		if assumed.Kind == assumptions.HelmTest && !k.AssumeHelmTests {
+			return k.failHelmTest(ctx, pod)
+		}
+		k.Assumed.Add(assumed)
+		state = Succeeded
 	}
+	return k.start(ctx, pod, node, cmp.Or(state, Ready))
+}
+
+// start puts a pod that has no obstacle into a state.
+func (k *kubelet) start(ctx context.Context, pod *corev1.Pod, node *corev1.Node, state string) error {
 	probes := brokenProbes(pod)
 	unready := state == Ready && slices.ContainsFunc(probes, brokenProbe.preventsReadiness)
 	if unready {

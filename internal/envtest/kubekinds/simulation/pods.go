@@ -63,8 +63,13 @@ func (s *simulator) syncPod(ctx context.Context, pod *corev1.Pod, node *corev1.N
 	return updateStatus(ctx, s.client, pod, s.statusIn(state, pod))
 }
 
+func belongsToJob(pod *corev1.Pod) bool {
+	owner := metav1.GetControllerOf(pod)
+	return owner != nil && owner.APIVersion == "batch/v1" && owner.Kind == "Job"
+}
+
 func defaultState(pod *corev1.Pod) string {
-	if owner := metav1.GetControllerOf(pod); owner != nil && owner.APIVersion == "batch/v1" && owner.Kind == "Job" {
+	if belongsToJob(pod) {
 		return Succeeded
 	}
 	return Ready

@@ -140,8 +140,8 @@ func pullReferences(pod *corev1.Pod) (all []reference) {
 	return all
 }
 
-// checkReferences lets a pod start without its Secrets and ConfigMaps, unless StrictReferences is set. The operator or Job that
-// would create them does not run here.
+// checkReferences makes a pod wait for its Secrets and ConfigMaps. Without StrictReferences, it assumes that an operator or a Job
+// would create them.
 func (k *kubelet) checkReferences(ctx context.Context, pod *corev1.Pod) (*obstacle, error) {
 	// A pod that completes gets no second chance, so it waits for the objects that are created along with it.
 	waits := k.StrictReferences || (completes(pod) && time.Since(pod.CreationTimestamp.Time) < referenceGracePeriod)
