@@ -107,7 +107,7 @@ func measureEnvtest(ctx context.Context, args []string) (err error) {
 
 // writeStandIns returns a directory with the stand-ins of "pinnace envtest".
 func writeStandIns(ctx context.Context, dir, assets string) (string, error) {
-	setup := exec.CommandContext(ctx, program, "setup-envtest", "--controllers=", "--bin-dir="+dir, "--kubectl-path="+filepath.Join(assets, "kubectl"))
+	setup := exec.CommandContext(ctx, program, "setup-envtest", "--bin-dir="+dir, "--kubectl-path="+filepath.Join(assets, "kubectl"))
 	setup.Stderr = os.Stderr
 	standIns, err := setup.Output()
 	if err != nil {

@@ -28,7 +28,9 @@ func TestStandIns(t *testing.T) {
 	require.Long(t)
 	output, err := exec.Command(self(t), "setup-envtest", "--bin-dir="+filepath.Join(t.TempDir(), "it's $a dir")).Output()
 	require.NoError(t, err)
-	for flag, wantErr := range map[string]string{"--runtime-config=api/all=true": "", "--oidc-client-id=a": "unknown flag --oidc-client-id"} {
+	for flag, wantErr := range map[string]string{
+		"--runtime-config=api/all=true": "", "--requested-version=1.34": "", "--oidc-client-id=a": "unknown flag --oidc-client-id",
+	} {
 		t.Run(flag, func(t *testing.T) {
 			t.Parallel()
 			temp := t.TempDir()

@@ -187,5 +187,7 @@ func (c EmbeddedConfig) embedConfig(logger *zap.Logger) *embed.Config {
 	cfg.UnsafeNoFsync = c.Test.NoFsync
 	cfg.MaxRequestBytes = cmp.Or(c.Test.MaxRequestBytes, cfg.MaxRequestBytes)
 	cfg.MaxTxnOps = cmp.Or(c.Test.MaxTxnOps, cfg.MaxTxnOps)
+	cfg.AutoCompactionMode = cmp.Or(c.Test.AutoCompactionMode, cfg.AutoCompactionMode)
+	cfg.AutoCompactionRetention = cmp.Or(c.Test.AutoCompactionRetention, cfg.AutoCompactionRetention)
 	return cfg
 }

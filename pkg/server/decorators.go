@@ -74,6 +74,6 @@ func (g groupOptions) LimitStore(d generic.StorageDecorator) (_ generic.StorageD
 }
 
 // testKindStorage replaces them for the test kinds. Shared watches and the limit on patches know only the types of c.Scheme.
-func (c *Config) testKindStorage() generic.StorageDecorator {
-	return storage.WithShardSelectorErrors(c.capacity.Decorate(c.backend.Decorator()))
+func (c *Config) testKindStorage(d generic.StorageDecorator) generic.StorageDecorator {
+	return storage.WithShardSelectorErrors(c.capacity.Decorate(d))
 }

@@ -24,11 +24,11 @@ import (
 // applyTestKinds sets c.testKinds, if the options have any.
 func (c *Config) applyTestKinds() (err error) {
 	o := c.options
+	if o.Test.ReportsEmulatedVersion || (o.TestKinds() != nil && o.TestKinds().ClusterControllers() != nil) {
+		c.Generic.EffectiveVersion = testkinds.AsEmulated(c.Generic.EffectiveVersion)
+	}
 	if o.TestKinds() == nil {
 		return nil
-	}
-	if o.TestKinds().ClusterControllers() != nil {
-		c.Generic.EffectiveVersion = testkinds.AsEmulated(c.Generic.EffectiveVersion)
 	}
 	server := testkinds.Server{
 		Generic: c.Generic, ClientConfig: c.controllerClientConfig(), Informers: c.Informers, DataDir: o.DataDir,
@@ -54,7 +54,8 @@ func (c *Config) openTestKinds(server *genericapiserver.GenericAPIServer) ([]*ge
 	if c.testKinds.Open == nil {
 		return nil, nil
 	}
-	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, c.testKindStorage()))
+	cached, uncached := c.testKindStorage(c.backend.Decorator()), c.testKindStorage(c.backend.Uncached())
+	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, cached, uncached))
 }
 
 // compiledGroups returns the groups that do not come from CRDs. Those of test kinds have only a name.

@@ -74,6 +74,7 @@ func TestCachedResultsBelongToOneServer(t *testing.T) {
 				"pinnace envtest -- go test .",
 				"USE_EXISTING_CLUSTER=true pinnace envtest -- go test .",
 				"pinnace envtest --server-flag=v=1 -- go test .",
+				"ENVTEST_K8S_VERSION=1.35 pinnace envtest -- go test .",
 				`eval "$(pinnace setup-envtest -p env --server-flag=v=1 2>/dev/null)"; go test .`,
 			} {
 				s.Expect(s.run(script)).NotTo(ContainSubstring("(cached)"), script)
@@ -92,6 +93,8 @@ func TestCommandSaysWhereResultsAreFrom(t *testing.T) {
 	for _, variable := range []string{"GODEBUG=http2client=0", "TEST_ASSET_ETCD=other"} {
 		s.Expect(s.run("pinnace envtest -- env " + variable + " ./suite")).To(HavePrefix("warning: the command replaced"))
 	}
+	s.Expect(s.run("pinnace envtest -- env ENVTEST_K8S_VERSION=1.35 ./suite")).To(BeEmpty())
+	s.Expect(s.run("pinnace envtest -- sh -c 'export ENVTEST_K8S_VERSION=1.35; ./suite'")).To(HavePrefix("warning: the command replaced"))
 }
 
 func TestSetupSaysThatAPathCannotSeparateResults(t *testing.T) {
@@ -114,15 +117,10 @@ func TestCommandKeepsTheUsersPrograms(t *testing.T) {
 func TestUseClaimsOnlyAServedVersion(t *testing.T) {
 	s := newShell(t)
 	const use = "pinnace use --os=linux --arch=amd64 --bin-dir=. "
-	s.run(use + "1.35.0 --emulated-version=1.35")
+	s.Expect(s.run(use + "1.35.0 -p overview")).To(ContainSubstring("Version: 1.35.0"))
 	s.Expect(s.run("ls k8s")).To(Equal("1.35.0-linux-amd64\npinnace\n"))
-	s.Expect(s.run(use + "1.35.0 -p overview")).To(ContainSubstring("Version: 1.37."))
-	s.Expect(s.run("ls k8s")).To(HavePrefix("1.35.0-linux-amd64\n"), "it still serves that version")
-
-	// v0.5.0 wrote the requested version into the name.
-	s.run("rm -r k8s/1.35.0-linux-amd64; cp -r k8s/pinnace k8s/1.35.0-linux-amd64")
-	s.Expect(s.run(use + "1.35.0")).To(ContainSubstring("removing the stand-ins in k8s/1.35.0-linux-amd64"))
-	s.Expect(s.run("ls k8s")).To(MatchRegexp(`^1\.37\.\d+-linux-amd64\npinnace\n$`))
+	s.Expect(s.run(use + "1.30.0 --emulated-version=1.37 -p overview")).To(ContainSubstring("Version: 1.37."))
+	s.Expect(s.run("ls k8s")).To(MatchRegexp(`^1\.35\.0-linux-amd64\n1\.37\.\d+-linux-amd64\npinnace\n$`))
 }
 
 func TestUseTakesFlagsFirst(t *testing.T) {

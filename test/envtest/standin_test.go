@@ -136,18 +136,18 @@ func TestSimulatedNodes(t *testing.T) {
 func TestKubebuilderCommandLine(t *testing.T) {
 	t.Parallel()
 	g := NewWithT(t)
-	for version, warns := range map[string]bool{"1.37": false, "1.31.0": true} {
-		installed := binDir + "/envtest/k8s/1.37.*-amd64/kube-apiserver"
-		var stderr strings.Builder
-		use := exec.Command(binDir+"/pinnace", "use", "--use-env", "--arch=amd64", version, "--bin-dir", binDir+"/envtest", "-p", "path")
-		use.Stderr = &stderr
-		dir, err := use.Output()
-		g.Expect(err).NotTo(HaveOccurred())
-		g.Expect(strings.TrimSpace(string(dir)) + "/kube-apiserver").To(BeARegularFile())
-		g.Expect(binDir + "/envtest/k8s/pinnace/etcd").To(BeARegularFile())
-		g.Expect(filepath.Glob(installed)).NotTo(BeEmpty())
-		g.Expect(strings.Contains(stderr.String(), version+" was requested")).To(Equal(warns), stderr.String())
+	use := func(version string) *exec.Cmd {
+		return exec.Command(binDir+"/pinnace", "use", "--use-env", "--arch=amd64", version, "--bin-dir", binDir+"/envtest", "-p", "path")
 	}
+	dir, err := use("1.37").Output()
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(strings.TrimSpace(string(dir)) + "/kube-apiserver").To(BeARegularFile())
+	g.Expect(binDir + "/envtest/k8s/pinnace/etcd").To(BeARegularFile())
+	g.Expect(filepath.Glob(binDir + "/envtest/k8s/1.37.*-amd64/kube-apiserver")).NotTo(BeEmpty())
+
+	output, err := use("1.31.0").CombinedOutput()
+	g.Expect(err).To(HaveOccurred())
+	g.Expect(string(output)).To(ContainSubstring("--emulated-version"))
 }
 
 func TestDeprecatedFlagTemplates(t *testing.T) {
@@ -210,9 +210,9 @@ func TestUnsupportedFlagWithOutput(t *testing.T) {
 }
 
 func TestControllers(t *testing.T) {
-	for controllers, collects := range map[string]bool{"*": true, "": false} {
-		t.Run("--controllers="+controllers, func(t *testing.T) {
-			env, g := newEnvironment(t, "--controllers="+controllers)
+	for flags, collects := range map[string]bool{"--controllers=*": true, "": false} {
+		t.Run(flags, func(t *testing.T) {
+			env, g := newEnvironment(t, strings.Fields(flags)...)
 			c := start(g, env)
 			dependent := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "dependent",
 				OwnerReferences: []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "NodeAgent", Name: "fake", UID: "1"}}}}
@@ -244,4 +244,12 @@ func TestRestartKeepsData(t *testing.T) {
 			g.Expect(c.Get(t.Context(), client.ObjectKeyFromObject(kept), kept)).To(Succeed())
 		})
 	}
+}
+
+func TestEtcdRestartNamesTheWayOut(t *testing.T) {
+	env, g := newEnvironment(t)
+	c := start(g, env)
+	g.Expect(env.ControlPlane.Etcd.Stop()).To(Succeed())
+	g.Expect(env.ControlPlane.Etcd.Start()).To(Succeed())
+	g.Eventually(func() error { return c.List(t.Context(), &corev1.ConfigMapList{}) }).Should(MatchError(ContainSubstring("TEST_ASSET_ETCD")))
 }

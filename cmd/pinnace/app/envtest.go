@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 )
@@ -24,12 +25,13 @@ func newSetupEnvtest(o Options) *cobra.Command {
 		Long: `Print a directory for KUBEBUILDER_ASSETS, and create it if necessary. With it,
 controller-runtime's envtest starts Pinnace instead of etcd and kube-apiserver.
 
-Unlike with "pinnace envtest", the controllers run by default.
+As with those, no controller runs unless a flag asks. The server emulates the
+Kubernetes version in ENVTEST_K8S_VERSION, if that is set.
 Flags after -- are those of "pinnace standalone" and of kube-apiserver.`,
 		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test -count=1 ./...
 
-  # Without garbage collection and namespace deletion, like kube-apiserver alone
-  KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers=)" go test -count=1 ./...`,
+  # With garbage collection, namespace deletion and the other controllers
+  KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers='*')" go test -count=1 ./...`,
 	})
 	command.AddCommand(newUseEnvtest(o, false))
 	return command
@@ -43,7 +45,8 @@ func newUseEnvtest(o Options, hidden bool) *cobra.Command {
 		Hidden: hidden,
 		Short:  "Print the same directory, with the arguments of a kubebuilder Makefile",
 		Long: `Do the same as "pinnace setup-envtest", with the arguments of controller-runtime's
-setup-envtest. Pinnace has one Kubernetes version, and warns if VERSION is another.`,
+setup-envtest. The server emulates VERSION. If it cannot, the command fails,
+unless --emulated-version selects another.`,
 		Example: `  pinnace setup-envtest use 1.37 --bin-dir=bin -p path`,
 	})
 	const ignored = "Has no effect: the result is always this program."
@@ -94,14 +97,10 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to pinnace in the user's cache directory.")
 	addStandInFlags(o, flags, &assets)
 	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", "env" for a shell command that exports it and a cache key, or "overview".`)
-	flags.String("controllers", "*", `Controllers to run, as for "pinnace standalone". An empty value runs none.`)
 	extra := flags.StringArray("server-flag", nil, serverFlagUsage)
 	command.Args = cobra.ArbitraryArgs
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		serverFlags, err := envtestServerFlags(cmd, args, *extra)
-		if err == nil {
-			assets.ServerFlags, err = checkServerFlags(o, serverFlags)
-		}
+		release, err := configureAssets(cmd, o, &assets, args, *extra)
 		if format != "path" && format != "env" && format != "overview" {
 			err = errors.Join(err, fmt.Errorf("--print must be path, env or overview, not %q", format))
 		}
@@ -111,18 +110,11 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 		if err := completeAssets(&assets, o); err != nil {
 			return err
 		}
-		requested, system, arch := requestedRelease(cmd, args)
-		release := servedRelease(requested, assets.ServerFlags)
-		nameOf := func(release string) string { return filepath.Base(release + "-" + system + "-" + arch) }
+		system, arch := requestedPlatform(cmd)
 		if cmd.Name() == "use" {
-			assets.Copies = []string{"pinnace", nameOf(release)}
+			assets.Copies = []string{"pinnace", filepath.Base(release.String() + "-" + system + "-" + arch)}
 		}
 		result, err := assets.Write()
-		// controller-runtime's setup-envtest would take a copy from v0.5.0 for the version in its name.
-		if flags := assets.ReadCopy(nameOf(requested)); err == nil && flags != nil && servedRelease(requested, flags) != requested {
-			cmd.PrintErrf("note: removing the stand-ins in k8s/%s, which do not serve that version\n", nameOf(requested))
-			err = assets.RemoveCopy(nameOf(requested))
-		}
 		if err != nil {
 			return fmt.Errorf("writing the stand-ins: %w", err)
 		}
@@ -145,4 +137,31 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 		return err
 	}
 	return command
+}
+
+// configureAssets sets the server's flags from the arguments of setup-envtest, and returns the release that it then stands in for.
+func configureAssets(cmd *cobra.Command, o Options, assets *standin.Assets, args, extra []string) (_ *utilversion.Version, err error) {
+	var flags []string
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
+		args, flags = args[:dash], withHyphens(args[dash:])
+	}
+	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
+	selector := os.Getenv(standin.VersionVariable)
+	if cmd.Name() == "use" && len(args) > 0 {
+		selector, args = args[0], args[1:]
+	}
+	if len(args) > 0 {
+		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
+	}
+	if outer := standin.RunEmulatedVersion(); outer != "" {
+		selector = outer
+	}
+	if assets.ServerFlags, err = checkServerFlags(o, append(versionFlags(selector), flags...)); err != nil {
+		return nil, err
+	}
+	release, err := servedRelease(selector, emulatedVersion(assets.ServerFlags))
+	if err != nil {
+		return nil, err
+	}
+	return release, checkRunVersion(release)
 }

@@ -21,9 +21,11 @@ import (
 func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
 	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in KUBEBUILDER_ASSETS, or else in PATH.")
 	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to pinnace/kubeconfigs in the user's cache directory.")
+	flags.String("controllers", "", `Controllers to run, as for "pinnace standalone". The default is none, or all with simulated nodes or --aggregated.`)
+	flags.String("emulated-version", "", "Serve the APIs and feature gates of this Kubernetes version, such as 1.35, whichever the suite requests. "+
+		"It can be the current version or one of the three before.")
 	if o.Name == "" || o.TestKinds != nil {
 		flags.Int("simulated-nodes", 0, "Number of simulated nodes. If it is not 0, workloads get pods that become ready, but no container runs.")
-		flags.String("emulated-version", "", emulatedVersionUsage)
 		addAggregatedFlags(flags)
 	}
 }
@@ -35,12 +37,13 @@ func addAggregatedFlags(flags *pflag.FlagSet) {
 		"With '*', they get pods in every namespace, also in those created later.")
 }
 
-const emulatedVersionUsage = "Serve the APIs and feature gates of one of the three previous Kubernetes versions, such as 1.35."
+const serverFlagUsage = `A flag of "pinnace standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`
 
 // changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
 func changedServerFlags(cmd *cobra.Command) (flags []string) {
 	for _, name := range []string{
-		"aggregated", "controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir", "strict-references", "assume-helm-tests", "skip-service-webhooks",
+		"aggregated", "controllers", "simulated-nodes", "emulated-version", "kubeconfig-dir",
+		"strict-references", "assume-helm-tests", "skip-service-webhooks",
 	} {
 		if cmd.Flags().Changed(name) {
 			flags = append(flags, "--"+name+"="+cmd.Flag(name).Value.String())
@@ -52,24 +55,23 @@ func changedServerFlags(cmd *cobra.Command) (flags []string) {
 	return flags
 }
 
-// envtestServerFlags checks the positional arguments, and returns the flags for the server.
-func envtestServerFlags(cmd *cobra.Command, args, extra []string) (flags []string, _ error) {
-	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
-		args, flags = args[:dash], args[dash:]
+// withDashes turns the values of --server-flag into arguments.
+func withDashes(values []string) (args []string) {
+	for _, value := range values {
+		args = append(args, "--"+strings.TrimLeft(value, "-"))
 	}
-	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
-	if cmd.Name() == "use" && len(args) > 0 {
-		warning, err := versionWarning(cmd, args[0], flags)
-		if err != nil {
-			return nil, err
+	return withHyphens(args)
+}
+
+// withHyphens replaces the underscores in the names of flags, as kube-apiserver does.
+func withHyphens(args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if name, _, _ := strings.Cut(arg, "="); strings.HasPrefix(name, "--") {
+			args[i] = strings.ReplaceAll(name, "_", "-") + arg[len(name):]
 		}
-		cmd.PrintErr(warning)
-		args = args[1:]
 	}
-	if len(args) > 0 {
-		return nil, fmt.Errorf(`unexpected argument %q: the only arguments are "use VERSION", and server flags after --`, args[0])
-	}
-	return flags, nil
+	return args
 }
 
 // checkServerFlags validates the flags now, while the user sees errors. It returns them with absolute paths, because each test runs

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -20,7 +20,7 @@ func explainOutcome(outcome standin.Outcome) string {
 	const onlyCached = `Only results that "go test" marks "(cached)" can be from Pinnace.`
 	switch outcome {
 	case standin.StartedWithoutKey:
-		return `warning: the command replaced GODEBUG or TEST_ASSET_ETCD, so "go test" can mix up these results with another server's.
+		return `warning: the command replaced GODEBUG, TEST_ASSET_ETCD or ENVTEST_K8S_VERSION, so "go test" can mix up these results with another server's.
   Set those variables outside the command, or pass -count=1.`
 	case standin.StartedEarlier:
 		return "note: this run needed no test server. " + onlyCached
@@ -38,6 +38,10 @@ func newEnvtest(o Options) *cobra.Command {
 		Long: `Run a command in which controller-runtime's envtest starts Pinnace instead of
 etcd and kube-apiserver. As with those, no controller runs unless a flag asks.
 
+The server emulates the Kubernetes version in ENVTEST_K8S_VERSION, if that is in
+the environment or among the arguments. If it cannot, the command fails, unless
+--emulated-version selects another.
+
 Signals and the exit code pass through. While a server runs, --kubeconfig-dir
 has a kubeconfig for it, which is named after the test's directory.`,
 		Example: `  pinnace envtest -- make test
@@ -48,21 +52,20 @@ has a kubeconfig for it, which is named after the test's directory.`,
 	var assets standin.Assets
 	flags := command.Flags()
 	addStandInFlags(o, flags, &assets)
-	flags.String("controllers", "", `Controllers to run, as for "pinnace standalone". The default is none, or all with simulated nodes or --aggregated.`)
 	extra := flags.StringArray("server-flag", nil, serverFlagUsage)
-	command.RunE = func(cmd *cobra.Command, args []string) (err error) {
+	command.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
 			return usageError{fmt.Errorf("a command is required, as in: %s -- make test", cmd.CommandPath())}
 		}
-		serverFlags := append(changedServerFlags(cmd), withDashes(*extra)...)
-		aggregated, _ := flags.GetBool("aggregated")
-		if nodes, _ := flags.GetInt("simulated-nodes"); nodes == 0 && !aggregated {
-			serverFlags = append(serverFlags, "--controllers=") // replaces the default, and adds nothing to an explicit list
-		}
-		if assets.ServerFlags, err = checkServerFlags(o, serverFlags); err != nil {
+		assets.Version = commandVersion(args)
+		// The scripts get the version from their environment, because the command may still change it there.
+		requested := versionFlags(assets.Version)
+		checked, err := checkServerFlags(o, slices.Concat(requested, changedServerFlags(cmd), withDashes(*extra)))
+		if err != nil {
 			return usageError{err}
 		}
-		cmd.PrintErr(makefileVersionWarning(cmd, os.Getenv(makefileVersionVariable), args, assets.ServerFlags))
+		assets.ServerFlags = checked[len(requested):]
+		assets.EmulatedVersion = emulatedVersion(checked)
 		assets.Kubectl = cmp.Or(assets.Kubectl, os.Getenv("TEST_ASSET_KUBECTL"))
 		if err := findPrograms(&assets); err != nil {
 			return err
@@ -82,32 +85,4 @@ has a kubeconfig for it, which is named after the test's directory.`,
 		return errors.Join(err, standIns.Close())
 	}
 	return command
-}
-
-// makefileVersionVariable selects the Kubernetes version in a kubebuilder Makefile.
-const makefileVersionVariable = "ENVTEST_K8S_VERSION"
-
-// makefileVersionWarning returns "" unless that variable selects a minor version that the server lacks. As in make, a
-// value in the arguments replaces the selector from the environment.
-func makefileVersionWarning(cmd *cobra.Command, selector string, args, serverFlags []string) string {
-	for _, arg := range args {
-		if value, found := strings.CutPrefix(arg, makefileVersionVariable+"="); found {
-			selector = value
-		}
-	}
-	if servesMinorVersion(selector, serverFlags) {
-		return ""
-	}
-	warning, _ := versionWarning(cmd, selector, serverFlags) // the Makefile may interpret a value that is no selector
-	return warning
-}
-
-const serverFlagUsage = `A flag of "pinnace standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`
-
-// withDashes turns the values of --server-flag into arguments.
-func withDashes(values []string) (args []string) {
-	for _, value := range values {
-		args = append(args, "--"+strings.TrimLeft(value, "-"))
-	}
-	return args
 }

@@ -56,7 +56,7 @@ exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
 				return err
 			}
 			server := standin.NewAPIServer(defaults)
-			_, err = parseFlags(server.Flags(), args)
+			_, err = parseFlags(server.Flags(), withHyphens(args))
 			return server.Run(ctx, err, cmd.ErrOrStderr(), func() error {
 				rest.SetDefaultWarningHandler(rest.NoWarnings{})
 				return applyLogs(defaults.Logs, cmd.ErrOrStderr())

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 func TestSetupEnvtestRejectsFlags(t *testing.T) {
@@ -25,6 +26,7 @@ func TestSetupEnvtestRejectsFlags(t *testing.T) {
 		"use -p json":                                               `--print must be path, env or overview`,
 		"-- --runtime-config=batch/v1":                              `batch/v1 cannot be served`,
 		"--controllers=garbage":                                     `"garbage" is not a known controller`,
+		"-- --watch-cache-sizes=pods":                               `--watch-cache-sizes: invalid value`,
 		"-- --no-such-flag":                                         `unknown flag: --no-such-flag`,
 		"-- --secure-port=1":                                        `--secure-port cannot be set`,
 		"-- --insecure-port=8080":                                   `--insecure-port is not supported`,
@@ -55,15 +57,25 @@ func TestSetupEnvtestNormalizesFlags(t *testing.T) {
 	}
 }
 
-func TestVersionSelectors(t *testing.T) {
+func TestServedRelease(t *testing.T) {
 	t.Parallel()
-	for want, selectors := range map[bool]string{
-		true:  "latest 1.37 1.37.x 1.37.*! v1.37.2 ~1.37.1 >=1.37 >1.9 <1.38 <=1.37.x",
-		false: "1.3 1.36 1.37.0 1.38.x ~1.36.0 ~1.37.3 >1.37 <1.37 <=1.37.1",
+	newest := strings.TrimPrefix(version.Get().Kubernetes, "v")
+	for _, test := range []struct{ selectors, emulated, want string }{
+		{selectors: "latest 1.37 1.37.x 1.37.*! ~1.37.1 >=1.30 >1.9 >1.37.0 <1.38 <1.37.1 <=1.37.x", want: newest},
+		{selectors: "1.37.0 v1.37.0!", want: "1.37.0"},
+		{selectors: "1.36 1.36.x ~1.36.0 <1.37 <1.37.0 <=1.36", want: "1.36.0"},
+		{selectors: "1.34.2", want: "1.34.2"},
+		{selectors: "1.3 1.33 1.33.9 1.38.x 2.37 >1.37 >=1.38 <1.34 <1.34.0 newest 1"},
+		{selectors: "1.30 1.37 newest", emulated: "1.35", want: "1.35.0"},
+		{selectors: "1.35.2", emulated: "1.35", want: "1.35.2"},
+		{selectors: "1.30", emulated: "1.37", want: newest},
 	} {
-		for selector := range strings.FieldsSeq(selectors) {
-			if got, err := standin.MatchesVersion(selector, "v1.37.2"); got != want || err != nil {
-				t.Errorf("%s: got %t and error %v, want %t", selector, got, err, want)
+		for selector := range strings.FieldsSeq(test.selectors) {
+			got, err := servedRelease(selector, test.emulated)
+			if test.want == "" {
+				checkOutput(t, selector, fmt.Sprint(err), "1.34 to 1.37 instead, pass it in --emulated-version")
+			} else if err != nil || got.String() != test.want {
+				t.Errorf("%s with --emulated-version=%s: got %s and the error %v, want %s", selector, test.emulated, got, err, test.want)
 			}
 		}
 	}
@@ -85,21 +97,15 @@ func TestSetupEnvtestPassesAFlagOnce(t *testing.T) {
 	}
 }
 
-func TestEnvtestWarnsAboutAnotherVersion(t *testing.T) {
-	t.Parallel()
-	for _, test := range []struct{ variable, args, serverFlags, want string }{
-		{args: "make test"},
-		{args: "make test ENVTEST_K8S_VERSION=1.37"},
-		{args: "make test ENVTEST_K8S_VERSION=1.35", want: `^warning: Kubernetes 1.35 was requested, .* v1.37.*--emulated-version`},
-		{args: "make test", variable: "1.30.x", want: `^warning: Kubernetes 1.30.x was requested`},
-		{args: "make test ENVTEST_K8S_VERSION=1.37", variable: "1.30"},
-		{args: "make test", variable: "1.35.2", serverFlags: "--emulated-version=1.35"},
-		{args: "make test", variable: "1.37", serverFlags: "--emulated-version=1.35", want: `the API of 1.35`},
-		{args: "make test", variable: "$(VERSION)"},
-		{args: "make test", variable: "1.37.0"},
-		{args: "make test", serverFlags: "--emulated-version=1.35"},
+func TestCommandVersion(t *testing.T) {
+	t.Setenv(standin.VersionVariable, "1.36")
+	for args, want := range map[string]string{
+		"make test":                                "1.36",
+		"make test ENVTEST_K8S_VERSION=1.35":       "1.35",
+		"make test ENVTEST_K8S_VERSION=$(VERSION)": "1.36",
 	} {
-		got := makefileVersionWarning(newEnvtest(Options{}), test.variable, strings.Fields(test.args), strings.Fields(test.serverFlags))
-		checkOutput(t, fmt.Sprint(test), got, test.want)
+		if got := commandVersion(strings.Fields(args)); got != want {
+			t.Errorf("%s: got %q, want %q", args, got, want)
+		}
 	}
 }

@@ -6,6 +6,7 @@ package app
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"runtime"
 	"strings"
 
@@ -13,30 +14,33 @@ import (
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
-// requestedRelease returns the version and platform that controller-runtime's setup-envtest would install.
-func requestedRelease(cmd *cobra.Command, args []string) (release, system, arch string) {
-	var selector string
-	if len(args) > 0 && cmd.ArgsLenAtDash() != 0 {
-		selector = args[0]
-	}
+// requestedPlatform returns the platform for which controller-runtime's setup-envtest would install binaries.
+func requestedPlatform(cmd *cobra.Command) (system, arch string) {
 	system, _ = cmd.Flags().GetString("os") // only "use" has these flags
 	arch, _ = cmd.Flags().GetString("arch")
-	return standin.ConcreteVersion(selector, version.Get().Kubernetes), cmp.Or(system, runtime.GOOS), cmp.Or(arch, runtime.GOARCH)
+	return cmp.Or(system, runtime.GOOS), cmp.Or(arch, runtime.GOARCH)
 }
 
-// servedRelease returns the requested release if the server has the API of its minor version, and otherwise the one that it has.
-func servedRelease(requested string, serverFlags []string) string {
-	served := strings.TrimPrefix(version.Get().Kubernetes, "v")
-	if emulated := emulatedVersion(serverFlags); emulated != "" {
-		served = emulated + ".0"
+// commandVersion returns the version selector of a command line. As in make, an argument replaces the environment's value.
+func commandVersion(args []string) string {
+	selector := os.Getenv(standin.VersionVariable)
+	for _, arg := range args {
+		// If make expands the value, the stand-in gets the result from its environment.
+		if value, found := strings.CutPrefix(arg, standin.VersionVariable+"="); found && !strings.Contains(value, "$") {
+			selector = value
+		}
 	}
-	if minor := served[:strings.LastIndex(served, ".")+1]; strings.HasPrefix(requested, minor) {
-		return requested
+	return selector
+}
+
+// versionFlags returns the stand-in's flags for a version selector.
+func versionFlags(selector string) []string {
+	if selector == "" {
+		return nil
 	}
-	return served
+	return []string{"--" + standin.VersionFlag + "=" + selector}
 }
 
 // emulatedVersion returns the major and minor version that the flags select, or "".
@@ -50,22 +54,25 @@ func emulatedVersion(serverFlags []string) (emulated string) {
 	return emulated
 }
 
-// versionWarning returns a line that says that the server lacks the API of a version selector, or "" if it has that API.
-func versionWarning(cmd *cobra.Command, selector string, serverFlags []string) (string, error) {
-	actual := cmp.Or(emulatedVersion(serverFlags), version.Get().Kubernetes)
-	matches, err := standin.MatchesVersion(selector, actual)
-	if err != nil || matches || strings.HasPrefix(selector, actual+".") { // an emulated version has no patch number
-		return "", err
+// servedRelease returns the release that a server stands in for. The emulated version is "" unless the user has set it.
+func servedRelease(selector, emulated string) (*utilversion.Version, error) {
+	requested, err := standin.SelectRelease(selector)
+	if emulated == "" || (err == nil && strings.HasPrefix(requested.String(), emulated+".")) {
+		return requested, err
 	}
-	warning := fmt.Sprintf("warning: Kubernetes %s was requested, but the tests will run on the API of %s", selector, actual)
-	if !servesMinorVersion(selector, serverFlags) && cmd.Flags().Lookup("emulated-version") != nil {
-		warning += "; --emulated-version selects one of the three previous versions"
-	}
-	return warning + "\n", nil
+	return standin.SelectRelease(emulated)
 }
 
-// servesMinorVersion ignores the patch number of a version selector.
-func servesMinorVersion(selector string, serverFlags []string) bool {
-	requested := standin.ConcreteVersion(selector, version.Get().Kubernetes)
-	return servedRelease(requested, serverFlags) == requested
+// checkRunVersion fails if an enclosing "pinnace envtest", whose servers take precedence, would run the tests on another version
+// without having been told to.
+func checkRunVersion(release *utilversion.Version) error {
+	if !standin.InRun() || standin.RunEmulatedVersion() != "" {
+		return nil
+	}
+	outer, err := standin.SelectRelease(os.Getenv(standin.VersionVariable))
+	if err != nil || outer.Minor() == release.Minor() {
+		return err
+	}
+	return fmt.Errorf(`the enclosing "pinnace envtest" serves Kubernetes %s, and not %s; set %s for that command, or pass --emulated-version to it`,
+		outer, release, standin.VersionVariable)
 }

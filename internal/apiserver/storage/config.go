@@ -74,7 +74,7 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	}
 	config.RESTOptionsGetter = restOptionsGetter{
 		RESTOptionsGetter: config.RESTOptionsGetter,
-		cached:            c.Cached, uncached: c.Uncached, withoutCache: c.withoutCache(),
+		cached:            c.Cached, uncached: c.Uncached, withoutCache: c.withoutCache(), etcd: &c.Etcd,
 	}
 	config.AddHealthChecks(c.Backend.HealthChecks()...)
 	config.AddReadyzChecks(c.Backend.ReadyChecks()...)
@@ -105,14 +105,20 @@ func (c Config) WithCodec(config *genericapiserver.Config, codec runtime.Codec, 
 	o := c.etcdOptions(config)
 	o.StorageConfig.Codec, o.StorageConfig.EncodeVersioner = codec, versioner
 	factory := &genericoptions.SimpleStorageFactory{StorageConfig: o.StorageConfig}
-	return restOptionsGetter{RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers), cached: c.Cached}
+	return restOptionsGetter{
+		RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers),
+		cached:            c.Cached, uncached: c.Uncached, etcd: &o,
+	}
 }
 
 // ForTestKinds returns the storage of kinds that bring their own keys and encodings. Call it after ApplyTo.
-func (c Config) ForTestKinds(config *genericapiserver.Config, decorator generic.StorageDecorator) testkinds.Storage {
+func (c Config) ForTestKinds(config *genericapiserver.Config, cached, uncached generic.StorageDecorator) testkinds.Storage {
 	o := c.etcdOptions(config)
 	return testkinds.Storage{Etcd: o, RESTOptions: func(factory serverstorage.StorageFactory) generic.RESTOptionsGetter {
-		return restOptionsGetter{RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers), cached: decorator}
+		return restOptionsGetter{
+			RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers),
+			cached:            cached, uncached: uncached, etcd: &o,
+		}
 	}}
 }
 

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/storage"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
@@ -19,6 +20,8 @@ type restOptionsGetter struct {
 	generic.RESTOptionsGetter
 	cached, uncached generic.StorageDecorator
 	withoutCache     map[schema.GroupResource]bool
+	// etcd turns off further watch caches, for the stand-in's --watch-cache and --watch-cache-sizes.
+	etcd *genericoptions.EtcdOptions
 }
 
 // GetRESTOptions returns the options of one resource.
@@ -27,8 +30,12 @@ func (g restOptionsGetter) GetRESTOptions(resource schema.GroupResource, example
 	if err != nil {
 		return generic.RESTOptions{}, err
 	}
+	sizes, err := genericoptions.ParseWatchCacheSizes(g.etcd.WatchCacheSizes)
+	if err != nil {
+		return generic.RESTOptions{}, err
+	}
 	options.Decorator = g.cached
-	if g.withoutCache[resource] {
+	if size, limited := sizes[resource]; g.withoutCache[resource] || !g.etcd.EnableWatchCache || (limited && size == 0) {
 		options.Decorator = g.uncached
 	}
 	if storagetraits.Of(example).NoCountPolling {

@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
+	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/client-go/kubernetes/scheme"
 
@@ -39,7 +40,7 @@ func openCSRs(t *testing.T) *genericregistry.Store {
 	options := generic.RESTOptions{
 		StorageConfig: storagebackend.NewDefaultConfig("", codec).ForResource(resource), ResourcePrefix: resource.Resource,
 	}
-	getter := restOptionsGetter{RESTOptionsGetter: options, cached: WithNameTrigger(backend.Decorator())}
+	getter := restOptionsGetter{RESTOptionsGetter: options, cached: WithNameTrigger(backend.Decorator()), etcd: &genericoptions.EtcdOptions{EnableWatchCache: true}}
 	csrs, err := csrstorage.NewStorage(getter, csrstorage.Config{Scheme: scheme.Scheme, GroupVersion: version})
 	require.NoError(t, err)
 	store := csrs.CertificateSigningRequest.Store

@@ -180,16 +180,9 @@ func (p pair) inTestCluster(t *testing.T) {
 func (p pair) inEnvtest(t *testing.T) {
 	dir := t.TempDir()
 	command := p.command(t, "envtest", "--kubeconfig-dir="+dir)
-	command.Args = append(command.Args, "--", "sh", "-c", `exec "$TEST_ASSET_KUBE_APISERVER" --secure-port=0`)
+	command.Args = append(command.Args, "--", "sh", "-c", runsServer)
 	startUntilCleanup(t, command)
-	var links []string
-	require.Until(t, "the kubeconfig", func() bool {
-		links, _ = filepath.Glob(dir + "/*.kubeconfig") // the pattern is valid
-		return len(links) > 0
-	})
-	c := clientOf(t, links[0])
-	c.must("GET", "/healthz", "") // waits as controller-runtime does
-	p.verify(c, command.Args)
+	p.verify(awaitStandIn(t, dir), command.Args)
 }
 
 func (p pair) command(t *testing.T, args ...string) *exec.Cmd {

@@ -34,7 +34,13 @@ type APIServer struct {
 	kubeconfigLink string
 	// started is true once envtest's health check has passed.
 	started atomic.Bool
+	// detach lets the stand-in for etcd exit.
+	detach context.CancelFunc
 }
+
+// errEtcdStopped is final, because the server has the database open in the directory of the stand-in for etcd.
+var errEtcdStopped = errors.New("the stand-in for etcd was stopped, and Pinnace with it; restart kube-apiserver too, " +
+	"or set TEST_ASSET_ETCD to a real etcd to test an outage of etcd")
 
 // NewAPIServer takes ownership of the default options of standalone mode.
 func NewAPIServer(o *options.Options) *APIServer {
@@ -65,29 +71,33 @@ func (s *APIServer) complete(earlier error) (options.CompletedOptions, error) {
 	return completed, errors.Join(earlier, err)
 }
 
-// Run serves until ctx is done or the stand-in for etcd stops. The caller must exit when Run returns, because the server may
-// still be running. flagErr is the result of parsing the flags, and configureProcess is called if they are valid.
+// Run serves until ctx is done. The caller must exit when Run returns, because the server may still be running. flagErr is the
+// result of parsing the flags, and configureProcess is called if they are valid.
 //
-// If the server cannot start and stderr is discarded, Run answers the test's requests with the error until ctx is done.
+// If the server cannot start and stderr is discarded, or if the test stops etcd, Run answers the test's requests with the error.
 func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, configureProcess func() error) error {
-	ctx, stop := context.WithCancel(ctx)
+	running, stop := context.WithCancel(ctx) // also ends with the stand-in for etcd
 	defer stop()
-	markStarted()
 	completed, err := s.complete(errors.Join(flagErr, s.translate(), s.selectStorage(ctx, stop)))
+	s.markStarted()
 	if err == nil {
 		err = configureProcess()
 	}
 	if err == nil {
-		err = s.serve(ctx, completed)
+		err = s.serve(ctx, running, completed)
 	}
-	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+	if running.Err() != nil && errors.Is(err, context.Canceled) {
 		err = nil
 	}
-	if err != nil && !s.started.Load() {
+	switch started := s.started.Load(); {
+	case err != nil && !started:
 		err = fmt.Errorf("Pinnace cannot replace kube-apiserver in this test: %w", err) //nolint:staticcheck // a proper name
 		if isDiscarded(stderr) {
-			err = errors.Join(err, s.serveError(ctx, err))
+			err = errors.Join(err, s.serveError(running, err, func() {}))
 		}
+	case started && running.Err() != nil && ctx.Err() == nil:
+		_, _ = fmt.Fprintln(stderr, "error:", errEtcdStopped)
+		err = errors.Join(err, s.serveError(ctx, errEtcdStopped, s.detach))
 	}
 	if s.tempDir != "" {
 		err = errors.Join(err, os.RemoveAll(s.tempDir))
@@ -102,7 +112,9 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 // selectStorage uses embedded etcd in the directory of the stand-in for etcd, unless --etcd-servers names a real etcd.
 func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) {
 	transport := &s.options.Etcd.StorageConfig.Transport
-	database, err := etcdrole.Attach(ctx, distinct(transport.ServerList), stop)
+	var attached context.Context
+	attached, s.detach = context.WithCancel(context.WithoutCancel(ctx))
+	database, err := etcdrole.Attach(attached, distinct(transport.ServerList), stop)
 	if database.DataDir != "" {
 		s.options.DataDir, s.options.Test.Etcd = database.DataDir, database.Settings
 		s.options.Test.Etcd.ImmediateProgress = true
@@ -122,7 +134,8 @@ func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) 
 	return nil
 }
 
-func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error {
+// serve runs the server until running is done, and then waits for its shutdown until ctx is done.
+func (s *APIServer) serve(ctx, running context.Context, o options.CompletedOptions) error {
 	ready := make(chan struct{})
 	defer s.unlinkKubeconfig()
 	server, err := launcher.InProcess{
@@ -130,21 +143,27 @@ func (s *APIServer) serve(ctx context.Context, o options.CompletedOptions) error
 		OwnsProcess: true,
 		Configure:   func(config *genericapiserver.Config) { s.answerHealthCheck(config, ready) },
 		Publish:     func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
-	}.Start(ctx)
+	}.Start(running)
 	if err != nil {
 		return err
 	}
-	if _, err := server.AwaitReady(ctx); err == nil {
+	if _, err := server.AwaitReady(running); err == nil {
 		close(ready)
 	}
 	select {
 	case <-server.Exited():
-	case <-ctx.Done():
-		if !s.stopsGracefully() {
-			return nil
-		}
+	case <-running.Done():
 	}
-	return server.Stop(context.WithoutCancel(ctx), launcher.NoTimeout)
+	switch {
+	case s.stopsGracefully():
+		ctx = context.WithoutCancel(ctx)
+	case ctx.Err() != nil:
+		return nil
+	}
+	if err := server.Stop(ctx, launcher.NoTimeout); !errors.Is(err, launcher.ErrNotStopped) {
+		return err
+	}
+	return nil
 }
 
 // stopsGracefully reports whether there is an audit log. Nothing else needs a graceful shutdown, which waits for the

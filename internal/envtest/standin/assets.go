@@ -41,6 +41,8 @@ type Assets struct {
 	Kubectl string
 	// Etcd, if set, is a real etcd that a Run uses instead of the stand-in.
 	Etcd string
+	// Version is the value of VersionVariable in a Run, and EmulatedVersion the --emulated-version that overrides it. Both can be "".
+	Version, EmulatedVersion string
 	// Copies names directories below BaseDir/k8s that also get the scripts. Suites look there without KUBEBUILDER_ASSETS.
 	Copies []string
 	// Kept is called for each of them that holds other programs, and is therefore left alone.
@@ -93,32 +95,6 @@ func (a Assets) writeScripts(dir, program string) error {
 func IsStandIn(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Size() > 0 && !isOtherProgram(path)
-}
-
-// ReadCopy returns the words of the server's script in a directory below BaseDir/k8s, which include its flags. It returns nil
-// unless that is a directory that Write has filled.
-func (a Assets) ReadCopy(name string) []string {
-	dir := filepath.Join(a.BaseDir, "k8s", name)
-	if info, err := os.Lstat(dir); err != nil || !info.IsDir() || holdsOtherPrograms(dir) {
-		return nil
-	}
-	script, _ := os.ReadFile(filepath.Join(dir, RoleAPIServer)) // empty if it is missing
-	if !bytes.Contains(script, []byte("This is Pinnace's stand-in for "+RoleAPIServer)) {
-		return nil
-	}
-	return strings.Fields(strings.ReplaceAll(string(script), "'", ""))
-}
-
-// RemoveCopy removes the scripts from a directory that ReadCopy has accepted.
-func (a Assets) RemoveCopy(name string) error {
-	dir := filepath.Join(a.BaseDir, "k8s", name)
-	for _, script := range scriptNames() {
-		if err := os.Remove(filepath.Join(dir, script)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	_ = os.Remove(dir) // fails if the user has put files there
-	return nil
 }
 
 func scriptNames() []string { return []string{RoleEtcd, RoleAPIServer, "kubectl"} }

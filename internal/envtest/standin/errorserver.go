@@ -23,9 +23,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// serveError answers requests with the reason why the server cannot start, until ctx is done. If the process exited instead,
-// envtest would report only a timeout.
-func (s *APIServer) serveError(ctx context.Context, reason error) error {
+// serveError answers requests with the reason why the server cannot run, until ctx is done. If the process exited instead,
+// the test would see only a timeout or a refused connection.
+func (s *APIServer) serveError(ctx context.Context, reason error, listening func()) error {
 	serving := s.options.SecureServing
 	port := cmp.Or(s.flags.insecurePort, serving.BindPort) // envtest before v0.9 uses only plain HTTP
 	listener, err := net.Listen("tcp", net.JoinHostPort(serving.BindAddress.String(), strconv.Itoa(port)))
@@ -33,7 +33,8 @@ func (s *APIServer) serveError(ctx context.Context, reason error) error {
 		return err
 	}
 	defer listener.Close()
-	server := &http.Server{Handler: errorHandler(s.groups(), reason)}
+	listening()
+	server := &http.Server{Handler: errorHandler(s.groups(), reason, s.started.Load())}
 	failed := make(chan error, 1)
 	go func() {
 		if s.flags.insecurePort != 0 {
@@ -51,16 +52,15 @@ func (s *APIServer) serveError(ctx context.Context, reason error) error {
 	}
 }
 
-// errorHandler fails all requests, except those whose errors envtest and its clients replace with their own text: the health check,
-// discovery, and reading the default namespace.
-func errorHandler(groups []registry.Group, reason error) http.Handler {
-	core := metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}
+// errorHandler fails all requests, except those whose errors envtest and its clients replace with their own text: discovery, and
+// unless envtest has started the server, the health check and reading the default namespace.
+func errorHandler(groups []registry.Group, reason error, started bool) http.Handler {
 	list := &metav1.APIGroupList{}
-	responses := map[string]runtime.Object{
-		"/healthz":                   &metav1.Status{},
-		"/api":                       &metav1.APIVersions{Versions: []string{"v1"}},
-		"/apis":                      list,
-		"/api/v1/namespaces/default": &corev1.Namespace{TypeMeta: core, ObjectMeta: metav1.ObjectMeta{Name: metav1.NamespaceDefault}},
+	responses := map[string]runtime.Object{"/api": &metav1.APIVersions{Versions: []string{"v1"}}, "/apis": list}
+	if !started {
+		core := metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}
+		responses["/healthz"] = &metav1.Status{}
+		responses["/api/v1/namespaces/default"] = &corev1.Namespace{TypeMeta: core, ObjectMeta: metav1.ObjectMeta{Name: metav1.NamespaceDefault}}
 	}
 	add := func(gv schema.GroupVersion, resources []resource.Resource) {
 		served := &metav1.APIResourceList{GroupVersion: gv.String()}

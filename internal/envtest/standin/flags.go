@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/server/options"
@@ -29,8 +30,10 @@ type kubeFlags struct {
 	runtimeConfig      cliflag.ConfigurationMap
 	insecurePort       int
 	storageMediaType   string
-	// kubeconfigDir is the stand-in's own.
-	kubeconfigDir string
+	// These are the stand-in's own.
+	kubeconfigDir, requestedVersion string
+	// all also has the flags of "pinnace standalone".
+	all *pflag.FlagSet
 }
 
 // Flags returns the flags of "pinnace standalone", and those of kube-apiserver that the stand-in translates or ignores.
@@ -45,9 +48,17 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	} else {
 		flags.Var(&s.flags.runtimeConfig, "runtime-config", "")
 	}
+	if s.options.TestKinds() == nil { // otherwise they add it
+		universal := pflag.NewFlagSet("", pflag.ContinueOnError)
+		s.options.ServerRun.AddUniversalFlags(universal)
+		flags.AddFlag(universal.Lookup("emulated-version"))
+	}
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
 	flags.StringVar(&s.flags.kubeconfigDir, "kubeconfig-dir", "", "")
+	flags.StringVar(&s.flags.requestedVersion, VersionFlag, os.Getenv(VersionVariable), "")
+	flags.BoolVar(&s.options.Etcd.EnableWatchCache, "watch-cache", true, "")
+	flags.StringSliceVar(&s.options.Etcd.WatchCacheSizes, "watch-cache-sizes", nil, "")
 	// These flags concern kubelets, or test kinds that this server lacks. Using those is an error of its own.
 	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port
 		service-cluster-ip-range service-node-port-range
@@ -61,8 +72,12 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	etcdrole.IgnoreFlags(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval
 		apiserver-count kubelet-port kubelet-read-only-port max-connection-bytes-per-sec
 		etcd-healthcheck-timeout etcd-readycheck-timeout insecure-bind-address
-		lease-reuse-duration-seconds storage-backend watch-cache-sizes`,
-		"alsologtostderr logtostderr permit-address-sharing permit-port-sharing watch-cache")
+		lease-reuse-duration-seconds storage-backend`,
+		"alsologtostderr logtostderr permit-address-sharing permit-port-sharing")
+	s.flags.all = pflag.NewFlagSet("", pflag.ContinueOnError)
+	for _, set := range sets.FlagSets {
+		s.flags.all.AddFlagSet(set)
+	}
 	return sets
 }
 
@@ -79,7 +94,14 @@ func (s *APIServer) translate() error {
 		o.Authentication.AnyProxy = true // as in kube-apiserver
 	}
 
-	var errs []error
+	if !f.all.Changed("controllers") && !s.simulatesCluster() {
+		o.Controllers = nil // kube-apiserver runs none, and suites rely on that
+	}
+
+	errs := []error{s.selectVersion()}
+	if _, err := options.ParseWatchCacheSizes(o.Etcd.WatchCacheSizes); err != nil {
+		errs = append(errs, fmt.Errorf("--watch-cache-sizes: %w", err))
+	}
 	if f.insecurePort != 0 {
 		errs = append(errs, errors.New("--insecure-port is not supported: use controller-runtime v0.9 or later, without InsecureServing"))
 	}
@@ -106,6 +128,13 @@ func (s *APIServer) translate() error {
 		return slices.Contains(irrelevant, name) || slices.Contains(missing, name)
 	})
 	return errors.Join(errs...)
+}
+
+// simulatesCluster reports whether the flags ask for more than kube-apiserver does.
+func (s *APIServer) simulatesCluster() bool {
+	kinds := s.options.TestKinds()
+	nodes, _ := s.flags.all.GetInt("simulated-nodes") // only test kinds have this flag
+	return nodes > 0 || (kinds != nil && kinds.Aggregated() != nil)
 }
 
 // selectAuthorizer applies --authorization-mode. The order does not matter: none of these modes overrules a later one.

@@ -17,6 +17,12 @@ import (
 // startedFileVariable names a file that each server creates. A flag would make the scripts differ between runs.
 const startedFileVariable = "PINNACE_ENVTEST_STARTED_FILE"
 
+// emulatedVersionVariable passes Assets.EmulatedVersion to a setup-envtest that the command runs.
+const emulatedVersionVariable = "PINNACE_ENVTEST_EMULATED_VERSION"
+
+// RunEmulatedVersion returns the --emulated-version of the Run from which this process descends, or "".
+func RunEmulatedVersion() string { return os.Getenv(emulatedVersionVariable) }
+
 // Run is the use of the stand-ins by one command.
 type Run struct {
 	assets Assets
@@ -62,7 +68,7 @@ func (a Assets) runID() (string, error) {
 		return "", err
 	}
 	return digest(fmt.Appendf(hash.Sum(nil), "%q", []string{
-		roleScript(a.Executable, RoleEtcd, nil), roleScript(a.Executable, RoleAPIServer, a.ServerFlags), a.kubectlScript(),
+		roleScript(a.Executable, RoleEtcd, nil), roleScript(a.Executable, RoleAPIServer, a.ServerFlags), a.kubectlScript(), a.Version,
 	})), nil
 }
 
@@ -76,6 +82,10 @@ func (r Run) Environment() []string {
 		"ENVTEST_USE_ENV=true", // controller-runtime's setup-envtest then downloads nothing
 		"GODEBUG=" + withSetting(r.cacheKey()),
 		startedFileVariable + "=" + r.startedFile(),
+		emulatedVersionVariable + "=" + r.assets.EmulatedVersion,
+	}
+	if r.assets.Version != "" {
+		variables = append(variables, VersionVariable+"="+r.assets.Version)
 	}
 	if r.assets.Kubectl != "" {
 		variables = append(variables, "TEST_ASSET_KUBECTL="+filepath.Join(r.dir, "kubectl"))
@@ -94,7 +104,7 @@ type Outcome int
 const (
 	// Started means that the tests have run on the servers that the cache key names.
 	Started Outcome = iota
-	// StartedWithoutKey means that the command has replaced GODEBUG or TEST_ASSET_ETCD, so its results are cached wrongly.
+	// StartedWithoutKey means that the command has replaced GODEBUG, TEST_ASSET_ETCD or VersionVariable, so its results are cached wrongly.
 	StartedWithoutKey
 	// StartedEarlier means that only an earlier run of the command in this directory has started a server. "go test" can reuse that.
 	StartedEarlier
@@ -114,7 +124,7 @@ func (r Run) Outcome(command []string) Outcome {
 	}
 	_ = os.WriteFile(marker, nil, 0o600) // without it, a later run only warns
 	for start := range strings.Lines(string(starts)) {
-		if start != describeStart(r.cacheKey(), r.etcd()) {
+		if start != describeStart(r.cacheKey(), r.etcd(), "") && start != describeStart(r.cacheKey(), r.etcd(), r.assets.Version) {
 			return StartedWithoutKey
 		}
 	}
@@ -126,13 +136,20 @@ func (r Run) Close() error { return os.RemoveAll(r.temporary) }
 
 func (r Run) startedFile() string { return filepath.Join(r.temporary, "started") }
 
-func describeStart(key, etcd string) string { return fmt.Sprintf("%q %q\n", key, etcd) }
+// describeStart gets the version selector only if that has made the server emulate an earlier release.
+func describeStart(key, etcd, selector string) string {
+	return fmt.Sprintf("%q %q %q\n", key, etcd, selector)
+}
 
 // markStarted ignores a failure, because a server can outlive the command that has started its test.
-func markStarted() {
+func (s *APIServer) markStarted() {
+	var selector string
+	if s.options.Test.ReportsEmulatedVersion {
+		selector = s.flags.requestedVersion
+	}
 	file, err := os.OpenFile(os.Getenv(startedFileVariable), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err == nil {
-		_, _ = file.WriteString(describeStart(currentKey(), os.Getenv("TEST_ASSET_ETCD")))
+		_, _ = file.WriteString(describeStart(currentKey(), os.Getenv("TEST_ASSET_ETCD"), selector))
 		_ = file.Close()
 	}
 }

@@ -8,50 +8,90 @@ import (
 	"regexp"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/pinnace-io/pinnace/pkg/version"
+)
+
+const (
+	// VersionVariable selects the Kubernetes version in a kubebuilder Makefile.
+	VersionVariable = "ENVTEST_K8S_VERSION"
+	// VersionFlag is the stand-in's flag that replaces VersionVariable. Unlike --emulated-version, it can be combined with a
+	// suite's own value of that.
+	VersionFlag = "requested-version"
+
+	// emulatedMinors is how many earlier minor versions k8s.io/apiserver can emulate.
+	emulatedMinors = 3
 )
 
 var versionSelector = regexp.MustCompile(`^(~|[<>]=?)?v?(\d+\.\d+(\.\d+)?)(\.[x*])?!?$`)
 
-// MatchesVersion reports whether a Kubernetes version satisfies a selector of controller-runtime's setup-envtest.
-func MatchesVersion(selector, kubernetes string) (bool, error) {
+// SelectRelease returns the newest release that the server can stand in for, and that satisfies a selector of controller-runtime's
+// setup-envtest. The patch releases of a minor version have the same API, so it can stand in for any of them.
+func SelectRelease(selector string) (*utilversion.Version, error) {
+	newest := newestRelease()
 	if selector == "" || selector == "latest" || selector == "latest-on-disk" {
-		return true, nil
+		return newest, nil
 	}
+	override := fmt.Sprintf("to run on one of %s to %s instead, pass it in --emulated-version",
+		minorOf(newest.SubtractMinor(emulatedMinors)), minorOf(newest))
 	parts := versionSelector.FindStringSubmatch(selector)
 	if parts == nil {
-		return false, fmt.Errorf("%q is not a Kubernetes version, such as 1.37, 1.37.x or 1.37.0", selector)
+		return nil, fmt.Errorf("%q is not a Kubernetes version, such as 1.37, 1.37.x or 1.37.0; %s", selector, override)
 	}
-	wanted, err := version.ParseGeneric(parts[2])
+	wanted, err := utilversion.ParseGeneric(parts[2])
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	actual, err := version.ParseGeneric(kubernetes)
-	if err != nil {
-		return false, err
+	operator, hasPatch := parts[1], parts[3] != ""
+	for age := range uint(emulatedMinors + 1) {
+		candidate := minorOf(newest.SubtractMinor(age))
+		switch {
+		case !hasMatch(candidate, operator, wanted, hasPatch):
+		case operator == "" && hasPatch:
+			return wanted, nil
+		case age == 0:
+			return newest, nil
+		default:
+			return candidate.WithPatch(0), nil
+		}
 	}
-	if anyPatch := parts[3] == ""; anyPatch {
-		actual = version.MajorMinor(actual.Major(), actual.Minor())
-	}
-	switch operator := parts[1]; {
-	case actual.EqualTo(wanted):
-		return operator != "<" && operator != ">", nil
-	case actual.LessThan(wanted):
-		return strings.HasPrefix(operator, "<"), nil
-	default:
-		return strings.HasPrefix(operator, ">") || (operator == "~" && actual.Minor() == wanted.Minor()), nil
-	}
+	return nil, fmt.Errorf("cannot emulate the requested Kubernetes %s; %s", selector, override)
 }
 
-// ConcreteVersion returns the version after which setup-envtest would name its directory for a valid selector.
-func ConcreteVersion(selector, kubernetes string) string {
-	parts := versionSelector.FindStringSubmatch(selector)
-	matches, _ := MatchesVersion(selector, kubernetes)
+// hasMatch reports whether any patch release of a minor version satisfies a selector.
+func hasMatch(minor *utilversion.Version, operator string, wanted *utilversion.Version, hasPatch bool) bool {
 	switch {
-	case parts == nil, parts[1] != "", matches:
-		return strings.TrimPrefix(kubernetes, "v")
-	case parts[3] == "":
-		return parts[2] + ".0"
+	case minor.LessThan(minorOf(wanted)):
+		return strings.HasPrefix(operator, "<")
+	case minor.GreaterThan(minorOf(wanted)):
+		return strings.HasPrefix(operator, ">")
+	case operator == "<":
+		return wanted.Patch() > 0
+	case operator == ">":
+		return hasPatch
 	}
-	return parts[2]
+	return true
+}
+
+func newestRelease() *utilversion.Version {
+	return utilversion.MustParseGeneric(version.Get().Kubernetes)
+}
+
+func minorOf(release *utilversion.Version) *utilversion.Version {
+	return utilversion.MajorMinor(release.Major(), release.Minor())
+}
+
+// selectVersion makes the server stand in for the requested release, unless --emulated-version is set.
+func (s *APIServer) selectVersion() error {
+	emulated := s.flags.all.Lookup("emulated-version")
+	if emulated.Changed {
+		return nil
+	}
+	release, err := SelectRelease(s.flags.requestedVersion)
+	if err != nil || release.Minor() == newestRelease().Minor() {
+		return err
+	}
+	s.options.Test.ReportsEmulatedVersion = true
+	return emulated.Value.Set(minorOf(release).String())
 }

@@ -16,6 +16,8 @@ type Server struct {
 	NoEmptyLists bool
 	// AllowAllNamespaces permits --daemonset-namespaces=*. In a real cluster, that would need the permissions of an administrator.
 	AllowAllNamespaces bool
+	// ReportsEmulatedVersion makes /version show the emulated release as the server's own, as a test cluster always does.
+	ReportsEmulatedVersion bool
 }
 
 // SubprocessEnv sets NoEmptyLists, AllowAllNamespaces and ImmediateProgress in a subprocess. It is no flag, because a test may run
@@ -39,6 +41,8 @@ type Etcd struct {
 	ImmediateProgress bool `json:"-"`
 	// MaxRequestBytes and MaxTxnOps replace etcd's defaults, unless they are 0.
 	MaxRequestBytes, MaxTxnOps uint
+	// AutoCompactionMode and AutoCompactionRetention do so unless they are empty.
+	AutoCompactionMode, AutoCompactionRetention string
 	// Listener, if set, serves etcd's gRPC API without authentication.
 	Listener net.Listener `json:"-"`
 }

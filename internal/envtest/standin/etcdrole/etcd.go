@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// attachPath is requested by the stand-in for kube-apiserver, which keeps the response open for as long as it runs. The response
+// attachPath is requested by the stand-in for kube-apiserver, which keeps the response open for as long as it uses the database. The response
 // is an attachment, followed by another byte when the server must stop.
 const attachPath = "/pinnace/attach"
 
@@ -29,7 +29,7 @@ type attachment struct {
 	Error string `json:"error,omitempty"`
 }
 
-// detachTimeout limits how long the stand-in for etcd waits for the server to exit, before it removes the server's data.
+// detachTimeout limits how long the stand-in for etcd waits for the server to stop, before it removes the server's data.
 const detachTimeout = 10 * time.Second
 
 // Run acts as envtest's etcd until ctx is done.
@@ -100,7 +100,8 @@ func etcdHandler(running context.Context, offer attachment, current *owner) http
 }
 
 // Attach asks the stand-in for etcd for the database, and calls stop when that stand-in stops. It returns the zero value
-// if the endpoints belong to a real etcd, or if another process has the database open.
+// if the endpoints belong to a real etcd, or if another process has the database open. The stand-in may remove the data
+// once ctx is done or this process has exited.
 func Attach(ctx context.Context, endpoints []string, stop func()) (Database, error) {
 	if len(endpoints) != 1 || !strings.HasPrefix(endpoints[0], "http://") {
 		return Database{}, nil
@@ -119,8 +120,7 @@ func Attach(ctx context.Context, endpoints []string, stop func()) (Database, err
 }
 
 func attach(ctx context.Context, url string, stop func()) (Database, error) {
-	// The connection must stay open until this process exits, because closing it allows the data to be removed.
-	request, err := http.NewRequestWithContext(context.WithoutCancel(ctx), http.MethodGet, url, nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return Database{}, fmt.Errorf("--etcd-servers: %w", err)
 	}

@@ -34,8 +34,10 @@ func parseFlags(args []string) (c config, _ error) {
 	flags.BoolVar(&settings.NoFsync, "unsafe-no-fsync", false, "")
 	flags.UintVar(&settings.MaxRequestBytes, "max-request-bytes", 0, "")
 	flags.UintVar(&settings.MaxTxnOps, "max-txn-ops", 0, "")
+	flags.StringVar(&settings.AutoCompactionMode, "auto-compaction-mode", "", "")
+	flags.StringVar(&settings.AutoCompactionRetention, "auto-compaction-retention", "", "")
 	// These flags concern peers, logs and tuning, which a test cannot observe through the Kubernetes API.
-	IgnoreFlags(flags, `advertise-client-urls auto-compaction-mode auto-compaction-retention
+	IgnoreFlags(flags, `advertise-client-urls
 		backend-batch-interval backend-batch-limit backend-bbolt-freelist-type compaction-batch-limit
 		election-timeout heartbeat-interval initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
 		grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout max-concurrent-streams metrics
