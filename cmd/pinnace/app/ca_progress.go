@@ -45,7 +45,7 @@ func printProgress(c *clientCommand, progress caclient.Progress) {
 	}
 }
 
-// previewRetirement shows the progress of a rotation, and which machines a retirement would cut off.
+// previewRetirement shows the progress of a rotation, and what a retirement would cut off.
 func previewRetirement(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, name string) error {
 	authority, err := authorities.Refresh(ctx, name)
 	if err != nil {
@@ -62,21 +62,24 @@ func previewRetirement(ctx context.Context, c *clientCommand, authorities *cacli
 		return err
 	}
 	retiring := len(caclient.KeyIDs(authority, pkiv1alpha1.KeyRetiring))
+	var cutOff caclient.CutOff
 	if retiring > 0 {
 		plan, err := authorities.PlanRetirement(ctx, name)
 		if err == nil {
-			result.CutOff, err = authorities.CutOff(ctx, plan)
+			cutOff, err = authorities.CutOff(ctx, plan)
 		}
 		if err != nil {
 			return err
 		}
 	}
+	summary, lines := describeCutOff(cutOff)
 	if c.json {
+		result.CutOff = lines
 		return printJSON(c.OutOrStdout(), result)
 	}
 	printProgress(c, result.Progress)
-	c.printLine("CA %s would retire %s, and cut off %s (dry run)", name, counted(retiring, "key"), counted(len(result.CutOff), "machine"))
-	listMachines(c.printLine, result.CutOff)
+	c.printLine("CA %s would retire %s, and cut off %s (dry run)", name, counted(retiring, "key"), summary)
+	listMachines(c.printLine, lines)
 	return nil
 }
 

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -105,126 +104,6 @@ func printSchedule(c *clientCommand, authority *pkiv1alpha1.CertificateAuthority
 			c.printLine("  key %s signs now", key.ID)
 		}
 	}
-}
-
-func newCARetire(o Options) *cobra.Command {
-	var force, dryRun bool
-	command := newClientCommand(o, &cobra.Command{
-		Use:   "retire NAME",
-		Short: "Distrust the previous roots of a CA now",
-		Long: `Remove the roots that no longer sign from the trust bundles, without waiting for
-their certificates to expire. Those certificates stop working, and this cannot be
-undone. If a key has leaked, use "ca replace" instead. The previous key of an
-intermediate loses its CRL and its renewals, but only its issuer can revoke it.
-
-Use it once every certificate is renewed. --dry-run shows how many machines have
-moved, and "certificate list --retiring --state=valid --not-renewed" the others.
-
-Without --force, the command names the machines that it would cut off from the
-server, and changes nothing: those whose login or self-renewing certificate is
-from a previous key, and those that may not have the new root of the server or
-its ACME listener.`,
-		Example: `  pinnace certificate list --retiring --state=valid --not-renewed
-  pinnace ca retire pinnace-serving`,
-		Args: oneArg,
-	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
-		authorities, err := c.reconnectingAuthorities(ctx)
-		if err != nil {
-			return err
-		}
-		if dryRun {
-			return previewRetirement(ctx, c, authorities, args[0])
-		}
-		plan, err := authorities.PlanRetirement(ctx, args[0])
-		if err != nil {
-			return err
-		}
-		if len(plan.Removed) > 0 {
-			showProgress(ctx, c, authorities, plan.CertificateAuthority)
-		}
-		if err := checkCutOff(ctx, c, authorities, plan, force); err != nil {
-			return err
-		}
-		removal, loginEnded, err := authorities.Retire(ctx, plan)
-		if loginEnded {
-			c.report("Warning: your kubeconfig depended on a removed key, so it no longer works, and the trust " +
-				"bundles that others maintain were not checked; the data directory has a current admin.kubeconfig")
-		} else if err == nil {
-			err = checkRetiredBundles(ctx, c, authorities, removal)
-		}
-		switch {
-		case err != nil:
-			return err
-		case c.json:
-			return printJSON(c.OutOrStdout(), removal.CertificateAuthority)
-		case len(removal.Removed) == 0:
-			c.printLine("CA %s has no previous root", removal.Name)
-		default:
-			c.printLine("CA %s no longer trusts key %s", removal.Name, strings.Join(removal.RemovedIDs(), ", "))
-			for _, err := range stillValidUnderRoot(removal.Name, removal.Removed) {
-				c.report("Warning: %v", err)
-			}
-			if authorities.InCluster() {
-				c.report("%s", recreatePods)
-			}
-		}
-		return nil
-	})
-	command.Flags().BoolVar(&force, "force", false,
-		"Retire the keys even if that cuts off machines, or if that cannot be checked.")
-	command.Flags().BoolVar(&dryRun, "dry-run", false, "Only show how many machines have moved, and which would be cut off.")
-	return command
-}
-
-// checkCutOff names the machines that a retirement cuts off. Unless force is set, it fails if there may be any.
-func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
-	plan caclient.Removal, force bool,
-) error {
-	if force { // reading a million records takes minutes
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, forcedCheckTimeout,
-			fmt.Errorf("it took more than %s", forcedCheckTimeout))
-		defer cancel()
-	}
-	machines, err := authorities.CutOff(ctx, plan)
-	switch {
-	case err != nil && force:
-		c.report("Warning: cannot check which machines this cuts off: %v", err)
-		return nil
-	case err != nil:
-		return fmt.Errorf("cannot check which machines this would cut off: %w\n"+
-			"no key was changed; --force retires it anyway", err)
-	case len(machines) == 0:
-		return nil
-	}
-	c.report("Warning: retiring cuts off %s:", counted(len(machines), "machine"))
-	listMachines(c.report, machines)
-	if force {
-		c.report("A certificate from the retired key needs a new token or kubeconfig. Other machines only need the new root, unless they have it.")
-		return nil
-	}
-	return fmt.Errorf(`no key was changed: first run "%s certificate renew --force" or `+
-		`"%[1]s kubeconfig renew --force" on those machines, or add --force to cut them off; ACME clients only need the new root, `+
-		`so add --force once they have it`, c.Root().Name())
-}
-
-// checkRetiredBundles fails if a trust bundle still has a removed root.
-func checkRetiredBundles(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
-	removal caclient.Removal,
-) error {
-	bundles, err := authorities.PublishedBundles(ctx)
-	if err != nil {
-		return err
-	}
-	if err := removal.CheckBundles(bundles); err != nil {
-		return err
-	}
-	for _, bundle := range bundles {
-		if bundle.Authority == removal.Name && !caclient.UsesSigner(removal.CertificateAuthority, bundle.Signer) {
-			c.report(`Warning: signer %s no longer uses CA %s, but still trusts its current key; to end that, run "kubectl delete %s"`, bundle.Signer, removal.Name, bundle.Ref)
-		}
-	}
-	return nil
 }
 
 // reconnectingAuthorities returns a CA client that reloads the kubeconfig when it reconnects. Use it in commands that can

@@ -46,10 +46,8 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 		} else if account := record.Spec.Request.ACMEAccount; account != "" {
 			series = fmt.Sprint(account, slices.Sorted(slices.Values(record.Spec.SubjectAltNames)))
 		}
-		// The listener keeps its certificate from the previous key on purpose, and replaces it by itself.
-		isListener := record.Spec.Request.Name == acmecred.ListenerRequest && record.Spec.Requester == user.APIServerUser
 		lapsed := state == pkiv1alpha1.StateExpired && record.Spec.SelfRenewal == nil
-		if !fromCA || state == pkiv1alpha1.StateRevoked || lapsed || isListener {
+		if !fromCA || state == pkiv1alpha1.StateRevoked || lapsed || isListener(record) {
 			return nil
 		}
 		found := certificate{newIssuance(record, state).key, record.CreationTimestamp.Time, state == pkiv1alpha1.StateValid, moved}
@@ -74,4 +72,10 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 		}
 	}
 	return Progress{Machines: valid.Len(), Moved: moved.Len(), Expired: expired.Difference(valid).Len()}, nil
+}
+
+// isListener reports whether a certificate is that of the ACME listener, which keeps one from the previous key on purpose,
+// and replaces it by itself.
+func isListener(record *pkiv1alpha1.IssuedCertificate) bool {
+	return record.Spec.Request.Name == acmecred.ListenerRequest && record.Spec.Requester == user.APIServerUser
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // Renewal identifies a valid certificate that has replaced an older certificate.
@@ -30,12 +31,14 @@ type Renewal struct {
 // Renewals maps IssuedCertificate names to their renewals, for the certificates that match filter.Signer and filter.Name.
 // If the filter selects retired certificates, a retired renewal counts too, so that only a machine's last certificate has no renewal.
 func Renewals(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time) (map[string]Renewal, error) {
-	return findRenewals(ctx, pki, filter, now, true)
+	return findRenewals(ctx, pki, filter, now, issuance.mayReplace)
 }
 
-// findRenewals counts a certificate that only looks like a renewal if assume is true.
+// replacesFunc reports whether a certificate with a new key counts as the renewal of one with the same signer and names.
+type replacesFunc func(later, previous issuance) bool
+
 func findRenewals(
-	ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, assume bool,
+	ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, replaces replacesFunc,
 ) (map[string]Renewal, error) {
 	if filter.State == StateRetired {
 		filter.Issuers = nil
@@ -49,7 +52,7 @@ func findRenewals(
 	})
 	renewals := map[string]Renewal{}
 	for _, issued := range byNames {
-		addRenewals(renewals, issued, assume)
+		addRenewals(renewals, issued, replaces)
 	}
 	return renewals, err
 }
@@ -64,6 +67,8 @@ type issuance struct {
 	renews string
 	// fromToken is true if an enrollment token yielded this certificate or the first one of its renewals.
 	fromToken bool
+	// grantsAccess is true for a login or a self-renewing certificate, whose machine may have no other way to the server.
+	grantsAccess bool
 	// account is the ACME account that ordered the certificate, if any.
 	account string
 }
@@ -75,6 +80,7 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 		issued: record.CreationTimestamp.Time, notAfter: spec.NotAfter.Time, valid: state == pkiv1alpha1.StateValid,
 		account: spec.Request.ACMEAccount,
 	}
+	i.grantsAccess = spec.SelfRenewal != nil || signers.IsKubernetes(spec.SignerName)
 	if self := spec.SelfRenewal; self != nil {
 		i.renews, i.fromToken = self.Renews, self.Token != ""
 	}
@@ -88,7 +94,7 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 // addRenewals links each certificate to the certificate that renewed it. All the certificates have the same signer and names, but
 // they may belong to different hosts. A certificate is therefore counted as the renewal of at most one older certificate.
 // Otherwise, when one host renews, the expiring certificates of the other hosts would also be reported as renewed.
-func addRenewals(renewals map[string]Renewal, issued []issuance, assume bool) {
+func addRenewals(renewals map[string]Renewal, issued []issuance, replaces replacesFunc) {
 	slices.SortFunc(issued, func(a, b issuance) int {
 		return cmp.Or(a.issued.Compare(b.issued), cmp.Compare(a.revision, b.revision))
 	})
@@ -101,14 +107,14 @@ func addRenewals(renewals map[string]Renewal, issued []issuance, assume bool) {
 		}
 		if previous, found := lastOfKey[current.key]; found {
 			next[previous] = i
-		} else if assume && current.renews == "" && !current.fromToken { // all hosts that one user enrolls have the same requester
+		} else if current.renews == "" && !current.fromToken { // all hosts that one user enrolls have the same requester
 			newKeys = append(newKeys, i)
 		}
 		lastOfKey[current.key], bySerial[current.serial] = i, i
 	}
 	for _, i := range newKeys {
 		for previous := i - 1; previous >= max(0, i-maxLookback); previous-- {
-			if _, taken := next[previous]; !taken && issued[i].mayReplace(issued[previous]) {
+			if _, taken := next[previous]; !taken && replaces(issued[i], issued[previous]) {
 				next[previous] = i
 				break
 			}
@@ -136,16 +142,22 @@ var renewalSuffix = regexp.MustCompile(`-[0-9a-f]{8}$`)
 // mayReplace reports whether certificate i, which has a new key, is likely to be a renewal of previous. If it is not, the two
 // certificates probably belong to different hosts.
 func (i issuance) mayReplace(previous issuance) bool {
+	halfLife := previous.issued.Add(previous.notAfter.Sub(previous.issued) / 2)
+	otherAccount := i.account != "" && previous.account != "" && i.account != previous.account
+	return i.isRequestedAsRenewalOf(previous) || (!otherAccount && i.requester == previous.requester && i.issued.After(halfLife))
+}
+
+// replaces is like mayReplace, for a decision that cannot be undone. It does not guess from the time.
+func (i issuance) replaces(previous issuance) bool {
+	return !previous.grantsAccess && i.isRequestedAsRenewalOf(previous)
+}
+
+// isRequestedAsRenewalOf reports whether i comes from the same ACME account, or from "certificate renew" for the same files.
+func (i issuance) isRequestedAsRenewalOf(previous issuance) bool {
 	if i.account != "" && previous.account != "" {
 		return i.account == previous.account
 	}
-	if i.requester != previous.requester {
-		return false
-	}
-	halfLife := previous.issued.Add(previous.notAfter.Sub(previous.issued) / 2)
-	if i.issued.After(halfLife) {
-		return true
-	}
 	suffix := renewalSuffix.FindString(i.request)
-	return suffix != "" && strings.TrimSuffix(i.request, suffix) == renewalSuffix.ReplaceAllString(previous.request, "")
+	return i.requester == previous.requester && suffix != "" &&
+		strings.TrimSuffix(i.request, suffix) == renewalSuffix.ReplaceAllString(previous.request, "")
 }

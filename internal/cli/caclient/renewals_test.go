@@ -31,9 +31,29 @@ func TestAddRenewals(t *testing.T) {
 		"one of two hosts renewed": {[]issuance{cert("b", "k2", "ann", 1, true), cert("c", "k3", "ann", 8, true)}, map[string]Renewal{"b": {"c", true}}},
 	} {
 		got := map[string]Renewal{}
-		addRenewals(got, append(test.later, first), true)
+		addRenewals(got, append(test.later, first), issuance.mayReplace)
 		if diff := cmp.Diff(test.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+func TestReplacesDoesNotGuess(t *testing.T) {
+	late := time.Unix(9*3600, 0)
+	for name, test := range map[string]struct {
+		previous, later issuance
+		want            bool
+	}{
+		"from renew":            {issuance{request: "a"}, issuance{request: "a-0123abcd"}, true},
+		"from renew of others":  {issuance{request: "a"}, issuance{request: "a-0123abcd", requester: "bob"}, false},
+		"a login":               {issuance{request: "a", grantsAccess: true}, issuance{request: "a-0123abcd"}, false},
+		"only late":             {issuance{request: "a"}, issuance{request: "a", issued: late}, false},
+		"the same ACME account": {issuance{account: "x"}, issuance{account: "x"}, true},
+		"another ACME account":  {issuance{account: "x"}, issuance{account: "y", issued: late}, false},
+	} {
+		test.previous.issued, test.previous.notAfter = time.Unix(0, 0), late.Add(time.Hour)
+		if got := test.later.replaces(test.previous); got != test.want {
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
 }

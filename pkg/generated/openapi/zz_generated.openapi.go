@@ -935,6 +935,12 @@ func schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref common.ReferenceCallback) com
 							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
 						},
 					},
+					"podCertificatesUntil": {
+						SchemaProps: spec.SchemaProps{
+							Description: "podCertificatesUntil is when the last pod certificate of a Retiring key may expire. Such certificates have no records.",
+							Ref:         ref(metav1.Time{}.OpenAPIModelName()),
+						},
+					},
 				},
 				Required: []string{"id", "phase", "subject", "notAfter", "root"},
 			},

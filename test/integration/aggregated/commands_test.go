@@ -85,6 +85,15 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, "ca crl web", "BEGIN X509 CRL")
 	run(0, "ca rotate web", "Published the new root")
 
+	// The key of the pod signer stays for its maxDuration, and that of the other signer for its valid certificate.
+	run(0, "certificate request "+filepath.Join(dir, "idle")+" --dns=idle.test --signer=example.com/web --approve", "Issued")
+	for authority, user := range map[string]string{"old": "pods: ", "web": "DNS:idle.test: "} {
+		run(0, "ca rotate --publish-for=0s "+authority, "signs now")
+		run(0, "ca retire --dry-run "+authority, user)
+		run(1, "ca retire "+authority, user+".*no key was changed")
+	}
+	run(0, "ca retire old --force", "Recreate the pods.*no longer trusts")
+
 	// The rest of the test removes the CA "web" and moves the pod signer to another CA.
 	shell := func(script string) string {
 		t.Helper()

@@ -291,7 +291,7 @@ func testRotate(t *testing.T, s session) {
 	}
 
 	s.ok("certificate request @stale --dns=stale.test --signer=example.com/rotating --duration=3650d", "shortened the lifetime")
-	s.ok("ca retire rotating", `no longer trusts key \w+\n$`)
+	s.ok("ca retire rotating --force", `no longer trusts key \w+\n$`)
 	s.ok("certificate list --signer=example.com/rotating --state=retired", `^SERIAL .*\n`+certid.Serial(old.SerialNumber)+` [^\n]* Retired\n$`)
 	s.fails("certificate revoke "+certid.Serial(old.SerialNumber), "was retired")
 	watch.await("Renewed")

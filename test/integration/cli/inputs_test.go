@@ -142,7 +142,7 @@ func testOutputPerKey(t *testing.T, s session) {
 	s.ok("certificate request @holder --dns=holder.test --signer=example.com/rotating", "Issued")
 	s.ok("ca rotate rotating --publish-for=0s", "signs now")
 	export(2)
-	s.ok("ca retire rotating", "no longer trusts")
+	s.ok("ca retire rotating --force", "no longer trusts")
 	export(1)
 	s.read("rotating-root.crl")
 }

@@ -6,6 +6,7 @@ package cli
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -23,11 +24,12 @@ func TestRetireChecksForMachines(t *testing.T) {
 	s.ok("certificate revoke @revoked.crt", "Revoked")
 	rotate()
 	s.ok("certificate renew @renewed", "Renewed")
+	s.ok("certificate renew @manual --force", "Renewed")
 
 	const idle = `^Warning: retiring cuts off 1 machine:\n  DNS:idle.test: [^\n]*\n`
 	s.fails("ca retire serving", idle+"error: no key was changed.*--force")
-	s.ok("ca retire serving --dry-run", "^Moved to the new key: 1 of 3 machines\n.*retire 1 key, and cut off 1 machine.*idle.test")
-	s.ok("ca retire serving --dry-run -o json", `"machines": 3,\s+"moved": 1,.*"cutOff"`)
+	s.ok("ca retire serving --dry-run", "^Moved to the new key: 2 of 3 machines\n.*retire 1 key, and cut off 1 machine.*idle.test")
+	s.ok("ca retire serving --dry-run -o json", `"machines": 3,\s+"moved": 2,.*"cutOff"`)
 	s.ok("ca list", `serving +\w+ +Retiring`)
 	s.ok("ca retire serving --force", idle+`[^\n]*new token[^\n]*\nMoved[^\n]*\nCA serving no longer trusts`)
 	s.ok("certificate list --state=retired --not-renewed --name=idle.test", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
@@ -74,6 +76,7 @@ func TestRetireEndsTheUsersLogin(t *testing.T) {
 	ts.WriteFile(t, copied.kubeconfig, s.read("admin.kubeconfig"))
 	s.ok("ca rotate pinnace --publish-for=0s", "signs now")
 
+	copied.fails("ca retire pinnace", "CN=kubernetes-admin[^\n]*: your own login.*no key was changed")
 	copied.ok("ca retire pinnace --force", "DNS:web.example.test.*your kubeconfig depended on a removed key.*no longer trusts")
 	if keys := s.ring("pki").Keys; len(keys) != 1 {
 		t.Errorf("the CA has %d keys, want only the new one", len(keys))
@@ -89,4 +92,57 @@ func TestRetireAssumesNoRenewal(t *testing.T) {
 	s.ok("ca rotate serving --publish-for=0s", "signs now")
 	s.ok("certificate request @web-0123abcd"+flags, "Issued") // named like a renewal of web
 	s.fails("ca retire serving", "cuts off 1 machine")
+}
+
+func TestRetireChecksCertificatesThatDoNotRenewThemselves(t *testing.T) {
+	s := startServer(t, enrollmentSigners)
+	s.t, s.dir = t, t.TempDir()
+	for _, name := range []string{"renewed", "rekeyed", "revoked", "twin"} {
+		s.ok(fmt.Sprintf("certificate request @%s --dns=%[1]s.test --approve", name), "Issued")
+	}
+	s.ok("certificate request @elsewhere --dns=elsewhere.test --approve --signer=example.com/rotating", "Issued")
+	s.ok("certificate renew @renewed --force --approve", "Renewed") // still from the old key
+	s.ok("ca rotate serving --publish-for=0s", "signs now")
+	const all = `4 machines[^\n]*\n  DNS:rekeyed.test: [^\n]*\n  DNS:renewed.test: [^\n]*\n  DNS:revoked.test: [^\n]*\n  DNS:twin.test: `
+	s.ok("ca retire serving --dry-run", all)
+	s.fails("ca retire serving", all+".*no key was changed")
+
+	s.ok("certificate renew @renewed --force --approve", "Renewed")
+	s.ok("certificate renew @rekeyed --force --approve --new-key", "Renewed")
+	s.ok("certificate revoke @revoked.crt", "Revoked")
+	s.ok("certificate request @second --dns=twin.test --approve", "Issued") // another machine with the same name
+	s.fails("ca retire serving", `1 machine:\n  DNS:twin.test: `)
+
+	s.ok("certificate renew @twin --force --approve", "Renewed")
+	s.ok("ca retire serving --dry-run", "cut off no machines")
+	s.ok("ca retire serving", "no longer trusts")
+}
+
+// Pod certificates have no records. The proxy adds what an aggregated server reports for a CA with a pod signer.
+func TestRetireChecksForPods(t *testing.T) {
+	s := startServer(t, enrollmentSigners)
+	s.t, s.dir = t, t.TempDir()
+	withPodsUntil := func(until string) session {
+		return s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+			if r.Method != http.MethodGet || !strings.HasSuffix(r.URL.Path, "/certificateauthorities/serving") {
+				forward.ServeHTTP(w, r)
+				return
+			}
+			response := httptest.NewRecorder()
+			forward.ServeHTTP(response, r)
+			w.Header().Set("Content-Type", "application/json")
+			const retiring = `"phase":"Retiring"`
+			fmt.Fprint(w, strings.ReplaceAll(response.Body.String(), retiring, retiring+`,"podCertificatesUntil":"`+until+`"`))
+		})
+	}
+	s.ok("ca rotate serving --publish-for=0s", "signs now")
+	const pods = `pods: [^\n]* until 2200-01-01T00:00:00Z`
+	inUse := withPodsUntil("2200-01-01T00:00:00Z")
+	inUse.ok("ca retire serving --dry-run", `cut off pods \(dry run\)\n  `+pods)
+	inUse.ok("ca retire serving --dry-run -o json", `"cutOff": \[\s+"`+pods)
+	inUse.fails("ca retire serving", pods+".*no key was changed")
+	inUse.ok("ca retire serving --force", pods+".*Recreate the pods.*no longer trusts")
+
+	s.ok("ca rotate serving --publish-for=0s", "signs now")
+	withPodsUntil("2020-01-01T00:00:00Z").ok("ca retire serving", "^CA serving no longer trusts")
 }

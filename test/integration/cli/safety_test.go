@@ -90,7 +90,7 @@ func testEmergencyRotation(t *testing.T, s session) {
 		ts.WriteFile(t, s.path("copy"+ending), s.read("intact"+ending))
 	}
 	ts.WriteFile(t, s.path("copy-ca.crt"), s.ok("ca bundle example.test/urgent", "BEGIN.*BEGIN"))
-	s.ok("ca retire urgent", "no longer trusts")
+	s.ok("ca retire urgent --force", "no longer trusts")
 
 	for _, name := range []string{"intact", "copy"} {
 		requester.ok("certificate renew @"+name, "^Removing CN=urgent-ca from .*Renewed")

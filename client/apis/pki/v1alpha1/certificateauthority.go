@@ -129,6 +129,9 @@ type AuthorityKey struct {
 	// nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.
 	// +optional
 	NextPhaseTime *metav1.Time `json:"nextPhaseTime,omitempty"`
+	// podCertificatesUntil is when the last pod certificate of a Retiring key may expire. Such certificates have no records.
+	// +optional
+	PodCertificatesUntil *metav1.Time `json:"podCertificatesUntil,omitempty"`
 }
 
 // KeyPhase is the role of a CA key.

@@ -35,6 +35,8 @@ type AuthorityKeyApplyConfiguration struct {
 	Unavailable *bool `json:"unavailable,omitempty"`
 	// nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.
 	NextPhaseTime *v1.Time `json:"nextPhaseTime,omitempty"`
+	// podCertificatesUntil is when the last pod certificate of a Retiring key may expire. Such certificates have no records.
+	PodCertificatesUntil *v1.Time `json:"podCertificatesUntil,omitempty"`
 }
 
 // AuthorityKeyApplyConfiguration constructs a declarative configuration of the AuthorityKey type for use with
@@ -120,5 +122,13 @@ func (b *AuthorityKeyApplyConfiguration) WithUnavailable(value bool) *AuthorityK
 // If called multiple times, the NextPhaseTime field is set to the value of the last call.
 func (b *AuthorityKeyApplyConfiguration) WithNextPhaseTime(value v1.Time) *AuthorityKeyApplyConfiguration {
 	b.NextPhaseTime = &value
+	return b
+}
+
+// WithPodCertificatesUntil sets the PodCertificatesUntil field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PodCertificatesUntil field is set to the value of the last call.
+func (b *AuthorityKeyApplyConfiguration) WithPodCertificatesUntil(value v1.Time) *AuthorityKeyApplyConfiguration {
+	b.PodCertificatesUntil = &value
 	return b
 }

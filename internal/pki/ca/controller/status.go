@@ -48,6 +48,7 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 		if next := r.nextPhaseTime(key); !next.IsZero() {
 			entry.NextPhaseTime = &metav1.Time{Time: next.Truncate(time.Second)}
 		}
+		entry.PodCertificatesUntil = r.podCertificatesUntil(key)
 		if external := key.External(); external != nil && external.Device != nil {
 			entry.Program = external.Device.Program()
 			if err := external.Device.Err(); err != nil {

@@ -327,6 +327,10 @@ func (in *AuthorityKey) DeepCopyInto(out *AuthorityKey) {
 		in, out := &in.NextPhaseTime, &out.NextPhaseTime
 		*out = (*in).DeepCopy()
 	}
+	if in.PodCertificatesUntil != nil {
+		in, out := &in.PodCertificatesUntil, &out.PodCertificatesUntil
+		*out = (*in).DeepCopy()
+	}
 	return
 }
 
