@@ -247,3 +247,30 @@ func TestWatchesOnlyWhileOptedIn(t *testing.T) {
 		})
 	}
 }
+
+func TestFullCSRGetsNoRecord(t *testing.T) {
+	set, catalog := load(t, true)
+	var patched string
+	host := newHost(t, serveDiscovery(map[string]string{"v1": bundleResource}, &patched))
+	for size, wantRecords := range map[int]int{1500 << 10: 1, 1535 << 10: 0} {
+		csr := gen.CSR("robot", gen.Approved())
+		csr.Status.Conditions[0].Message = strings.Repeat("x", size)
+		records := certrecords.Client{API: pkifake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()}
+		client := newRecordingClient(certificaterequests.Config{
+			Requests: fake.NewClientset(csr).CertificatesV1().CertificateSigningRequests(), Signers: func() *signing.Signers { return set },
+		}, NewBundles(host.Discovery().RESTClient(), catalog), certrecords.Recorder{
+			Records: records, CheckKey: func(context.Context, *x509.Certificate) error { return nil },
+		})
+		chain, err := set.Find(csr.Spec.SignerName).Sign(csr)
+		require.NoError(t, err)
+		csr.Status.Certificate = chain
+		if _, err := client.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); apierrors.IsRequestEntityTooLargeError(err) != (wantRecords == 0) {
+			t.Errorf("%d bytes: unexpected result %v", size, err)
+		}
+		list, err := records.API.List(t.Context(), metav1.ListOptions{})
+		require.NoError(t, err)
+		if len(list.Items) != wantRecords {
+			t.Errorf("%d bytes: got %d records, want %d", size, len(list.Items), wantRecords)
+		}
+	}
+}

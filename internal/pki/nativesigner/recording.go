@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/utils/lru"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/sizelimit"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
@@ -64,6 +65,9 @@ func (c *recordingClient) UpdateStatus(
 	if signer == nil {
 		return nil, fmt.Errorf("%w: a reload has turned nativeRequests off", certificaterequests.ErrNotYet)
 	}
+	if len(csr.Status.Certificate) > 0 && !fitsInEtcd(csr) {
+		return nil, apierrors.NewRequestEntityTooLargeError("the object would exceed etcd's default size limit of 1.5 MiB")
+	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(finishTimeout, cancel) })()
@@ -82,6 +86,14 @@ func (c *recordingClient) UpdateStatus(
 		c.config.Events.Eventf(csr, corev1.EventTypeWarning, "SigningFailed", "Signer %s failed and will retry: %v", signer.Name(), err)
 	}
 	return updated, err
+}
+
+// fitsInEtcd is checked before the certificate is recorded, because the host only responds with 500, as it does if the outcome
+// is unknown.
+func fitsInEtcd(csr *certificatesv1.CertificateSigningRequest) bool {
+	// The transaction has the key three times. The margin is for the rest of it, and for encryption at rest.
+	const margin = 4 << 10
+	return csr.Size()+3*len(csr.Name)+margin <= sizelimit.DefaultBytes
 }
 
 // prepare returns the recorded chain to store in a CSR: the one in its status, or that of an earlier attempt.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -59,13 +60,19 @@ func (r Recorder) Record(
 	if err == nil && commit != nil {
 		err = commit()
 	}
-	// The record contains the rejected certificate, which clients must not be able to obtain.
 	if err != nil && !errors.Is(err, ErrOutcomeUnknown) {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), discardTimeout)
-		defer cancel()
-		if err := r.Records.delete(ctx, certificate); err != nil {
-			klog.FromContext(ctx).Error(err, "Failed to delete the record of a certificate that was not released", "record", record.Name)
-		}
+		r.discard(ctx, certificate)
 	}
 	return err
+}
+
+// discard deletes the record of a certificate that was not released. It contains the certificate, which clients must not be
+// able to obtain.
+func (r Recorder) discard(ctx context.Context, certificate *x509.Certificate) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), discardTimeout)
+	defer cancel()
+	if err := r.Records.delete(ctx, certificate); err != nil {
+		klog.FromContext(ctx).Error(err, "Failed to delete the record of a certificate that was not released",
+			"serialNumber", certid.Serial(certificate.SerialNumber))
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/semaphore"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/cache"
@@ -105,6 +106,11 @@ func (c *Controller) issue(ctx context.Context, work certificaterequests.Work, s
 	issued := work.CSR.DeepCopy()
 	issued.Status.Certificate = result.Chain
 	issued, err := c.config.Requests.UpdateStatus(ctx, issued, metav1.UpdateOptions{})
+	if apierrors.IsRequestEntityTooLargeError(err) {
+		return c.refuse(ctx, work.CSR, signer, &signing.Refusal{
+			Reason: signing.RefusalReason, Message: "the CSR has no room for its certificate: " + err.Error(),
+		})
+	}
 	if err != nil {
 		return fmt.Errorf("updating status.certificate: %w", err)
 	}

@@ -20,8 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// maxChainBytes limits the size of an issued chain to what crypto/tls accepts from a peer. A larger chain would be unusable. It
-// could also make the CSR too large for etcd, and the signer would then retry forever.
+// maxChainBytes limits the size of an issued chain to what crypto/tls accepts from a peer. A larger chain would be unusable.
 const maxChainBytes = 256 << 10
 
 // authority is a validated CA. It applies no policy; Signer and PodSigner do that.
