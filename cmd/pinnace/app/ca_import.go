@@ -129,9 +129,9 @@ While the key is pending, running the command again changes that wait.`,
 // readIssued returns the distinct certificates in the files.
 func readIssued(stdin io.Reader, paths []string) (all []*x509.Certificate, _ error) {
 	for _, path := range paths {
-		read := func() ([]byte, error) { return userfile.Read(path) }
+		read := func() ([]byte, error) { return userfile.ReadCredential(path) }
 		if path == stdioName {
-			read = func() ([]byte, error) { return io.ReadAll(io.LimitReader(stdin, 1<<20)) }
+			read = func() ([]byte, error) { return userfile.ReadCredentialFrom("standard input", stdin) }
 		}
 		content, err := read()
 		if err != nil {

@@ -142,7 +142,7 @@ func (f *enrollFlags) credentials(ctx context.Context, c *clientCommand) (creden
 		content, err = readLine(ctx, c.InOrStdin())
 	} else if f.tokenFile != "" {
 		source = f.tokenFile
-		content, err = userfile.Read(f.tokenFile)
+		content, err = userfile.ReadCredential(f.tokenFile)
 	}
 	var text string
 	if err == nil {

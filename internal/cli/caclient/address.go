@@ -49,7 +49,7 @@ func AddressOf(config *rest.Config) (Address, error) {
 	}
 	content := config.CAData
 	if len(content) == 0 && config.CAFile != "" {
-		if content, err = userfile.Read(config.CAFile); err != nil {
+		if content, err = userfile.ReadCredential(config.CAFile); err != nil {
 			return Address{}, err
 		}
 	}

@@ -33,7 +33,7 @@ func (c *Client) LoginExpiry() time.Time {
 func (c *Client) LoginCertificate() *x509.Certificate {
 	content := c.Config.CertData
 	if len(content) == 0 && c.Config.CertFile != "" {
-		content, _ = userfile.Read(c.Config.CertFile)
+		content, _ = userfile.ReadCredential(c.Config.CertFile)
 	}
 	chain, _, err := userfile.Certificates(content)
 	if err != nil {

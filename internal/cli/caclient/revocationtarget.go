@@ -62,7 +62,7 @@ func RevocationTarget(argument string) (pkiv1alpha1.CertificateRevocationSpec, e
 	case !exists:
 		return spec, fmt.Errorf("%q is %w", argument, ErrNoTarget)
 	}
-	content, err := userfile.Read(argument)
+	content, err := userfile.ReadCredential(argument)
 	if err != nil {
 		return spec, err
 	}
@@ -124,7 +124,7 @@ func clientCertificates(path string) ([]*x509.Certificate, error) {
 	user := users[names[0]]
 	content := user.ClientCertificateData
 	if len(content) == 0 {
-		if content, err = userfile.Read(user.ClientCertificate); err != nil {
+		if content, err = userfile.ReadCredential(user.ClientCertificate); err != nil {
 			return nil, err
 		}
 	}

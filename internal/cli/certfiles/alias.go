@@ -19,6 +19,7 @@ import (
 const (
 	oidData           = "1.2.840.113549.1.7.1"
 	oidShroudedKeyBag = "1.2.840.113549.1.12.10.1.2"
+	oidCertificateBag = "1.2.840.113549.1.12.10.1.3"
 )
 
 func oidFriendlyName() asn1.ObjectIdentifier {

@@ -55,7 +55,7 @@ func (s Set) UpdateCRL(ctx context.Context, update CRLUpdate) (updated []string,
 // unless all CRLs are valid. It keeps the intermediate CAs that the user has added, because only they can verify their CRLs.
 func (s Set) UpdatePeers(ctx context.Context, update CRLUpdate) (updated []string, _ error) {
 	err := s.withLock(ctx, func() error {
-		old, err := readOptional(s.PeerRoots())
+		old, err := optional(userfile.ReadCredential(s.PeerRoots()))
 		if err != nil {
 			return err
 		}
@@ -133,7 +133,7 @@ func (u CRLUpdate) merge(path string, issuers []*x509.Certificate, selected bool
 			position[issuer], merged = len(merged), append(merged, crl)
 		}
 	}
-	old, err := readOptional(path)
+	old, err := optional(userfile.Read(path)) // a CRL can be larger than a credential
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,8 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"os"
+
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // CanEdit fails if Edit could not write the file.
@@ -17,7 +18,7 @@ func CanEdit(path string) error { return canReplace(path) }
 // links. If it does not exist, change gets nil, and only the owner can read the new file.
 func Edit(ctx context.Context, path string, change func(content []byte) ([]byte, error)) error {
 	return Set(path).withLock(ctx, func() error {
-		content, err := os.ReadFile(path)
+		content, err := userfile.ReadCredential(path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

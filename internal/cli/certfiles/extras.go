@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"os"
 )
 
 // Extras selects the files that are kept current in addition to the key, the certificate and the roots.
@@ -74,9 +73,8 @@ func (s Set) UpdateExtras(ctx context.Context, change func(*Extras)) error {
 	return s.updateState(ctx, func(file *stateFile) { change(&file.Extras) })
 }
 
-// readOptional returns no content for a missing file.
-func readOptional(path string) ([]byte, error) {
-	content, err := os.ReadFile(path)
+// optional returns the result of reading a file, but no error if that is missing.
+func optional(content []byte, err error) ([]byte, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

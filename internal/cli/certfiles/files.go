@@ -65,7 +65,7 @@ func (s Set) Prepare(ctx context.Context) error {
 		return fmt.Errorf("%s would be overwritten, but belongs to the key %s: choose another name", s.Roots(), other)
 	}
 	for _, path := range []string{s.Certificate(), s.Roots()} {
-		content, err := os.ReadFile(path)
+		content, err := userfile.ReadCredential(path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -110,7 +110,7 @@ func hasNew(roots, stored []*x509.Certificate) bool {
 
 // ReadKey reads a private key in PEM or DER form.
 func ReadKey(path string) (crypto.Signer, error) {
-	content, err := userfile.Read(path)
+	content, err := userfile.ReadCredential(path)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func ReadKey(path string) (crypto.Signer, error) {
 
 // ReadCertificates reads a PEM or DER file.
 func ReadCertificates(path string) ([]*x509.Certificate, error) {
-	content, err := userfile.Read(path)
+	content, err := userfile.ReadCredential(path)
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"encoding/base64"
 	"encoding/pem"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -29,13 +28,13 @@ func isDER(content []byte) bool {
 
 // HoldsChain reports whether the certificate file can hold intermediate CAs. A DER file cannot, so WriteCertificate omits them.
 func (s Set) HoldsChain() bool {
-	content, _ := os.ReadFile(s.Certificate())
+	content, _ := userfile.ReadCredential(s.Certificate())
 	return !isDER(content)
 }
 
 // encodeLike encodes certificates in the format of the file at path. DER holds only the first certificate.
 func encodeLike(path string, certificates []*x509.Certificate) []byte {
-	old, _ := os.ReadFile(path)
+	old, _ := userfile.ReadCredential(path)
 	if !isDER(old) {
 		return append(userfile.EncodeCertificates(certificates...), otherBlocks(old)...)
 	}
@@ -47,7 +46,7 @@ func encodeLike(path string, certificates []*x509.Certificate) []byte {
 
 // checkRootsFit fails if several roots must be written to a DER file, which can hold only one certificate.
 func (s Set) checkRootsFit(count int) error {
-	if old, _ := os.ReadFile(s.Roots()); count > 1 && isDER(old) {
+	if old, _ := userfile.ReadCredential(s.Roots()); count > 1 && isDER(old) {
 		return fmt.Errorf("%s is in DER form, which cannot hold %d roots: remove it to have it written as PEM", s.Roots(), count)
 	}
 	return nil
@@ -61,7 +60,7 @@ func parseDERKey(der []byte) crypto.Signer {
 
 // encodeKeyLike encodes a key in the format of the file at path: PEM or DER, and PKCS #8 or PKCS #1/SEC 1.
 func encodeKeyLike(path string, key crypto.Signer) ([]byte, error) {
-	old, _ := os.ReadFile(path)
+	old, _ := userfile.ReadCredential(path)
 	binary := parseDERKey(old) != nil
 	_, pkcs8Err := x509.ParsePKCS8PrivateKey(old)
 	traditional := (binary && pkcs8Err != nil) || bytes.Contains(old, []byte("BEGIN RSA PRIVATE KEY")) || bytes.Contains(old, []byte("BEGIN EC PRIVATE KEY"))

@@ -33,16 +33,31 @@ type keystore struct {
 
 // replacement returns the keystore's next content, and warns about what it loses.
 func (k keystore) replacement(key crypto.Signer, chain []*x509.Certificate, warn Warn) ([]byte, error) {
-	old, _ := os.ReadFile(k.path)
+	old, err := optional(userfile.ReadCredential(k.path))
+	if err != nil {
+		return nil, err
+	}
+	if countKeys(old) > 1 {
+		return nil, errors.New("it holds several keys, and only one would be kept: move the others to another file")
+	}
 	storedKey, stored := k.decode(old)
 	if len(old) > 0 && storedKey == nil {
-		warn("replacing all of %s, because it is damaged, has another password, or does not hold exactly one key", k.path)
+		warn("replacing all of %s, because it is damaged, has another password, or holds no key", k.path)
 	}
 	if alias := aliasOf(old); alias != "" && !k.hasAlias(old) {
 		warn("changing the alias in %s from %q to %q (--pkcs12-alias)", k.path, alias, k.alias)
 	}
 	warnAboutAdded(k.path, stored, chain, warn)
 	return k.encode(old, key, chain)
+}
+
+// countKeys counts the keys in a PEM or PKCS #12 file. It needs no password.
+func countKeys(content []byte) int {
+	if k := findKeyBag(content); k != nil {
+		return len(slices.DeleteFunc(k.bags, func(bag safeBag) bool { return bag.Type.String() == oidCertificateBag }))
+	}
+	text, _ := userfile.Text(content)
+	return strings.Count(text, "PRIVATE KEY-----") / 2 // BEGIN and END
 }
 
 // hasAlias ignores case, as Java does.
@@ -111,7 +126,7 @@ func readPassword(path string) (password string, hasCR bool, _ error) {
 	if userfile.IsPipe(path) {
 		return "", false, fmt.Errorf("the password file %s is a pipe, which a later renewal cannot read", path)
 	}
-	content, err := userfile.Read(path)
+	content, err := userfile.ReadCredential(path)
 	if err != nil {
 		return "", false, err
 	}
@@ -141,7 +156,7 @@ func (s Set) CheckKeystores(extras Extras, keyPath string) error {
 	selected := map[string]bool{s.PEM(): saved.PEM, s.PKCS12(): saved.PasswordFile != ""}
 	key, _ := ReadKey(keyPath)
 	for _, store := range stores {
-		content, err := readOptional(store.path)
+		content, err := optional(userfile.ReadCredential(store.path))
 		if err := errors.Join(err, canReplace(store.path)); err != nil {
 			return err
 		}
@@ -179,7 +194,7 @@ func (s Set) UpdateKeystores(ctx context.Context, keyPath string, warn Warn) (up
 			if store.warning != "" {
 				warn("%s", store.warning)
 			}
-			old, _ := os.ReadFile(store.path)
+			old, _ := userfile.ReadCredential(store.path)
 			// The keystore may have more certificates, because a DER certificate file has no place for intermediate CAs.
 			storedKey, stored := store.decode(old)
 			if storedKey != nil && SameKey(key.Public(), storedKey.Public()) && !hasNew(chain, stored) && store.hasAlias(old) {

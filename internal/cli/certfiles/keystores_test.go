@@ -4,8 +4,11 @@
 package certfiles
 
 import (
+	"encoding/asn1"
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -110,4 +113,33 @@ func TestCheckKeystores(t *testing.T) {
 		write(t, path, []byte(password), 0o600)
 		wantError(t, s.CheckKeystores(Extras{PasswordFile: path}, s.Key()), want)
 	}
+}
+
+func TestKeystoreWithAnotherKeyIsKept(t *testing.T) {
+	t.Parallel()
+	pair := newPair(t)
+	s := withKeystores(t, pair)
+	content, err := os.ReadFile(s.PKCS12())
+	require.NoError(t, err)
+	k := findKeyBag(content)
+	var errs [4]error
+	k.data.Content, errs[0] = asn1.Marshal(slices.Repeat(k.bags, 2))
+	k.parts[k.part].FullBytes, errs[1] = asn1.Marshal(k.data)
+	k.file.AuthSafe.Content, errs[2] = asn1.Marshal(k.parts)
+	content, errs[3] = asn1.Marshal(k.file)
+	require.NoError(t, errors.Join(errs[:]...))
+	added := map[string][]byte{s.PEM(): slices.Concat(pair.CertPEM, pair.KeyPEM, newPair(t).KeyPEM), s.PKCS12(): content}
+	for path, content := range added {
+		write(t, path, content, 0o600)
+	}
+	require.NoError(t, s.WriteCertificate(t.Context(), append(chainOf(t, pair), chainOf(t, newPair(t))...), t.Logf))
+	for _, path := range []string{s.PEM(), s.PKCS12()} {
+		_, err := s.UpdateKeystores(t.Context(), s.Key(), t.Logf)
+		wantError(t, err, path+": it holds several keys")
+		if got, err := os.ReadFile(path); err != nil || !slices.Equal(got, added[path]) {
+			t.Errorf("%s was replaced: %v", path, err)
+		}
+		require.NoError(t, os.Remove(path))
+	}
+	wantKeystoreUpdates(t, s, s.PKCS12())
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
@@ -48,7 +49,7 @@ func hashOf(path string) []string {
 	if err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	content, _ := os.ReadFile(path) // the time still shows that an unreadable file has changed
+	content, _ := userfile.ReadCredential(path) // the time still shows that an unreadable or large file has changed
 	return []string{certid.Hash(fmt.Append(content, info.ModTime().UnixNano()))}
 }
 
@@ -68,7 +69,7 @@ type reloadRecord struct {
 }
 
 func (s Set) readReloadRecord() (record reloadRecord) {
-	content, _ := os.ReadFile(s.hidden(".reloaded"))
+	content, _ := userfile.ReadCredential(s.hidden(".reloaded"))
 	if json.Unmarshal(content, &record) != nil {
 		return reloadRecord{}
 	}

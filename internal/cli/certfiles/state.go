@@ -8,10 +8,10 @@ import (
 	"context"
 	"crypto/x509"
 	"encoding/json"
-	"os"
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
@@ -68,7 +68,7 @@ func (f stateFile) stateOf(certificate *x509.Certificate) State {
 }
 
 func (s Set) readState() (file stateFile, content []byte) {
-	content, err := os.ReadFile(s.hidden(".state"))
+	content, err := userfile.ReadCredential(s.hidden(".state"))
 	if err != nil || json.Unmarshal(content, &file) != nil {
 		return stateFile{}, nil
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 
 // No system call replaces two files atomically. While the key and the certificate are swapped, both paths therefore become
@@ -42,7 +43,7 @@ func (s Set) CanSwap() error {
 			return err
 		}
 	}
-	if key, _ := os.ReadFile(s.Key()); bytes.Contains(key, []byte("ENCRYPTED PRIVATE KEY-----")) || bytes.Contains(key, []byte("4,ENCRYPTED")) {
+	if key, _ := userfile.ReadCredential(s.Key()); bytes.Contains(key, []byte("ENCRYPTED PRIVATE KEY-----")) || bytes.Contains(key, []byte("4,ENCRYPTED")) {
 		return fmt.Errorf("%s is encrypted, but a new key would not be: use --csr, or remove that file", s.Key())
 	}
 	return s.refuseSharedKey()
@@ -188,7 +189,7 @@ func (s Set) unlink(path string) error {
 // restoreOriginal restores an original symbolic link or bind-mounted file, with the current content.
 func (s Set) restoreOriginal(path string) error {
 	if s.isSwitched() {
-		content, err := os.ReadFile(path)
+		content, err := userfile.ReadCredential(path)
 		if err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
@@ -52,7 +53,7 @@ func (s Set) UpdateTrustStores(ctx context.Context, extras Extras, warn Warn) (u
 
 func (s Set) updateTrustStore(source string, roots []*x509.Certificate, password string, warn Warn) (bool, error) {
 	path := trustStoreOf(source)
-	old, err := readOptional(path)
+	old, err := optional(userfile.ReadCredential(path))
 	if err != nil {
 		return false, err
 	}

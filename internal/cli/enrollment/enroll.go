@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,6 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -220,7 +220,7 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 		}
 		return fmt.Errorf("%s already exists: remove it or choose another name", path)
 	}
-	content, err := os.ReadFile(path)
+	content, err := userfile.ReadCredential(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = certfiles.CanEdit(path)
 	}

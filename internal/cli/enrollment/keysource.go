@@ -113,7 +113,7 @@ func (s KeySource) installedKeyPath(files certfiles.Set) string {
 }
 
 func readRequest(path string) (*x509.CertificateRequest, error) {
-	content, err := userfile.Read(path)
+	content, err := userfile.ReadCredential(path)
 	if err != nil {
 		return nil, err
 	}

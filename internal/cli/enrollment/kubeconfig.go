@@ -66,7 +66,8 @@ func (u User) issueKubeconfig(ctx context.Context, client *caclient.Client, key 
 		return u.abandon(ctx, err, key.path)
 	}
 	chain := got.chain
-	keyPEM, err := certgen.EncodeKey(key.private, certgen.PKCS8)
+	// The Java client fabric8 cannot read an ECDSA key in PKCS #8 form.
+	keyPEM, err := certgen.EncodeKey(key.private, certgen.SEC1)
 	if err != nil {
 		return err
 	}
@@ -144,7 +145,7 @@ func (u User) clusterOf(config *rest.Config) (*clientcmdapi.Cluster, error) {
 	content := config.CAData
 	if len(content) == 0 && config.CAFile != "" {
 		var err error
-		if content, err = userfile.Read(config.CAFile); err != nil {
+		if content, err = userfile.ReadCredential(config.CAFile); err != nil {
 			return nil, err
 		}
 	}

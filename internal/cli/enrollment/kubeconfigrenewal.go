@@ -93,7 +93,7 @@ func (k *kubeconfigTarget) readFiles(context.Context) (state renewalState, _ err
 		return state, fmt.Errorf("%s: %w", k.kubeconfig, err)
 	}
 	// Fail now if the certificate could not be replaced later.
-	content, err := userfile.Read(k.kubeconfig)
+	content, err := userfile.ReadCredential(k.kubeconfig)
 	if err == nil {
 		_, err = k.replaceData(content, k.config.CertData, k.config.CertData)
 	}

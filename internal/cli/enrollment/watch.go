@@ -9,13 +9,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
@@ -117,8 +117,8 @@ func (r *watcher) repeat(ctx context.Context, steps target, onChange func(Result
 
 // AwaitNewCertificate waits until NAME.crt is replaced, and returns false if ctx is done first.
 func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
-	for old, _ := os.ReadFile(r.Files.Certificate()); ctx.Err() == nil; sleep.For(ctx, filePollPeriod) {
-		if current, _ := os.ReadFile(r.Files.Certificate()); !bytes.Equal(old, current) {
+	for old, _ := userfile.ReadCredential(r.Files.Certificate()); ctx.Err() == nil; sleep.For(ctx, filePollPeriod) {
+		if current, _ := userfile.ReadCredential(r.Files.Certificate()); !bytes.Equal(old, current) {
 			return true
 		}
 	}

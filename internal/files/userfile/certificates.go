@@ -154,7 +154,7 @@ func issued(parent, child *x509.Certificate) bool {
 
 // ReadBundle returns the certificates of a file as canonical PEM, without any private key that the file holds.
 func ReadBundle(path string) ([]byte, Warnings, error) {
-	content, err := Read(path)
+	content, err := ReadCredential(path)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -20,11 +20,11 @@ type KeyPair struct {
 
 // ReadKeyPair reads a certificate file and a key file, which may be the same file.
 func ReadKeyPair(certFile, keyFile string) (KeyPair, error) {
-	cert, err := Read(certFile)
+	cert, err := ReadCredential(certFile)
 	if err != nil {
 		return KeyPair{}, err
 	}
-	key, err := Read(keyFile)
+	key, err := ReadCredential(keyFile)
 	if err != nil {
 		return KeyPair{}, err
 	}

@@ -21,6 +21,9 @@ import (
 const (
 	// maxSize is the maximum file size. It prevents running out of memory if a flag mistakenly names a database or similar file.
 	maxSize = 256 << 20
+	// maxCredentialSize is far above a system's bundle of roots, or a kubeconfig for a thousand clusters. Parsing a file takes
+	// several times its size.
+	maxCredentialSize = 16 << 20
 	// slowPipeDelay is how long Read blocks on a pipe before it logs that it is waiting.
 	slowPipeDelay = 3 * time.Second
 )
@@ -28,16 +31,29 @@ const (
 // Read returns the raw content of a file. Unlike os.ReadFile, it limits the file size and caches the content of pipes. A pipe
 // such as <(command) can be read only once, but validation, startup and reloads all need its content. Callers must not modify the
 // result. Errors are of type *fs.PathError.
-func Read(path string) ([]byte, error) {
+func Read(path string) ([]byte, error) { return read(path, maxSize) }
+
+// ReadCredential is like Read, with the lower limit for certificates, keys, requests, keystores, passwords and kubeconfigs.
+func ReadCredential(path string) ([]byte, error) { return read(path, maxCredentialSize) }
+
+// ReadCredentialFrom is like ReadCredential, for a stream such as standard input.
+func ReadCredentialFrom(name string, in io.Reader) ([]byte, error) {
+	return readAll(name, in, maxCredentialSize)
+}
+
+func read(path string, limit int64) ([]byte, error) {
 	if info, err := os.Stat(path); err == nil && isPipe(info) {
-		return pipes.get(path, info).read()
+		return pipes.get(path, info, limit).read()
 	}
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	return readAll(file)
+	if info, err := file.Stat(); err == nil && info.Size() > limit {
+		return nil, tooLarge(path, limit)
+	}
+	return readAll(path, file, limit)
 }
 
 // IsPipe reports whether path is a pipe or a terminal. Such a file can be read only once, so it cannot be reloaded.
@@ -48,14 +64,16 @@ func IsPipe(path string) bool {
 
 func isPipe(info fs.FileInfo) bool { return info.Mode()&(fs.ModeNamedPipe|fs.ModeCharDevice) != 0 }
 
-func readAll(file *os.File) ([]byte, error) {
-	if info, err := file.Stat(); err != nil || info.Size() <= maxSize {
-		content, err := io.ReadAll(io.LimitReader(file, maxSize+1))
-		if len(content) <= maxSize {
-			return content, err
-		}
+func readAll(name string, in io.Reader, limit int64) ([]byte, error) {
+	content, err := io.ReadAll(io.LimitReader(in, limit+1))
+	if int64(len(content)) > limit {
+		return nil, tooLarge(name, limit)
 	}
-	return nil, &fs.PathError{Op: "read", Path: file.Name(), Err: fmt.Errorf("file is larger than %d MiB", maxSize>>20)}
+	return content, err
+}
+
+func tooLarge(name string, limit int64) error {
+	return &fs.PathError{Op: "read", Path: name, Err: fmt.Errorf("file is larger than %d MiB", limit>>20)}
 }
 
 var pipes pipeCache //nolint:gochecknoglobals // reading a pipe drains it for the whole process
@@ -72,7 +90,7 @@ type pipe struct {
 	read func() ([]byte, error)
 }
 
-func (c *pipeCache) get(path string, info fs.FileInfo) *pipe {
+func (c *pipeCache) get(path string, info fs.FileInfo, limit int64) *pipe {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, p := range c.known {
@@ -87,7 +105,7 @@ func (c *pipeCache) get(path string, info fs.FileInfo) *pipe {
 		if p.file, err = os.Open(path); err != nil {
 			return nil, err
 		}
-		return readAll(p.file)
+		return readAll(path, p.file, limit)
 	})
 	c.known = append(c.known, p)
 	return p

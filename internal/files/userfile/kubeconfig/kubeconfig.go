@@ -45,7 +45,7 @@ func Load(paths ...string) (*File, error) {
 func LoadWithOverrides(overrides *clientcmd.ConfigOverrides, paths ...string) (*File, error) {
 	f := &File{Config: clientcmdapi.NewConfig(), overrides: overrides}
 	for _, path := range slices.Backward(paths) {
-		content, err := userfile.Read(path)
+		content, err := userfile.ReadCredential(path)
 		if err != nil {
 			return nil, err
 		}
@@ -74,7 +74,7 @@ func LoadWithOverrides(overrides *clientcmd.ConfigOverrides, paths ...string) (*
 
 // Users returns the users of a kubeconfig, with absolute paths. Their credentials need not be complete or usable.
 func Users(path string) (map[string]*clientcmdapi.AuthInfo, error) {
-	content, err := userfile.Read(path)
+	content, err := userfile.ReadCredential(path)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func read(field, path string, data []byte) (name string, content []byte, err err
 	case len(data) > 0:
 		return "", nil, fmt.Errorf("%s and %[1]s-data are both set", field)
 	}
-	content, err = userfile.Read(path)
+	content, err = userfile.ReadCredential(path)
 	return path, content, err
 }
 
@@ -196,7 +196,7 @@ func (f *File) loadToken(user *clientcmdapi.AuthInfo) error {
 	if user.TokenFile == "" {
 		return nil
 	}
-	content, err := userfile.Read(user.TokenFile)
+	content, err := userfile.ReadCredential(user.TokenFile)
 	if err != nil {
 		if user.Token != "" {
 			return nil // client-go uses the inline token if it cannot read the token file
