@@ -80,9 +80,30 @@ func (c *clientCommand) setRun(timeout time.Duration, run runFunc) *cobra.Comman
 		if watch, _ := cmd.Flags().GetBool("watch"); c.timeout > 0 && !watch {
 			defer time.AfterFunc(c.timeout, func() { cancel(fmt.Errorf("timed out after %s", formatDuration(c.timeout))) }).Stop()
 		}
-		return run(ctx, c, args)
+		ctx, unavailability := caclient.WatchUnavailability(ctx, c.report)
+		if err = run(ctx, c, args); err != nil && ctx.Err() != nil {
+			return canceledError{err: err, cause: context.Cause(ctx), serverReason: unavailability.Reason()}
+		}
+		return err
 	}
 	return cmd
+}
+
+// canceledError is the error of a command that has timed out or was interrupted.
+type canceledError struct {
+	err, cause   error
+	serverReason string
+}
+
+func (e canceledError) Unwrap() error { return e.err }
+
+// Error names the cause, for which client-go has only the context's generic error.
+func (e canceledError) Error() string {
+	text := strings.ReplaceAll(e.err.Error(), context.Canceled.Error(), e.cause.Error())
+	if !strings.Contains(text, e.serverReason) {
+		text += "\nthe server last responded: " + e.serverReason
+	}
+	return text
 }
 
 func printClientUsage(cmd *cobra.Command) error {

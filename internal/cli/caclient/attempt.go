@@ -58,7 +58,7 @@ func updateAttempt(ctx context.Context, update func(*Attempt)) {
 	}
 }
 
-// attemptTransport reports to the Attempt of each request that has one.
+// attemptTransport reports to the Attempt and the Unavailability of each request that has them.
 type attemptTransport struct{ next http.RoundTripper }
 
 func (t attemptTransport) WrappedRoundTripper() http.RoundTripper { return t.next }
@@ -72,6 +72,9 @@ func (t attemptTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 			response.Header.Del("Retry-After")
 		}
 	})
+	if err == nil {
+		observeAvailability(r, response)
+	}
 	return response, err
 }
 
