@@ -32,7 +32,8 @@ func newBackup() *cobra.Command {
 		Use:   "backup FILE",
 		Short: "Back up the database and the CAs of a server",
 		Long: `Write a checksummed archive with a consistent copy of a server's database and
-its keys. Use - for standard output.
+its keys. Use - for standard output. The file gets mode 0600 either way, but the
+output of kubectl exec or docker exec needs umask 077.
 
 For a data directory, run it on the server's machine, as the server's user. The
 server may be running or stopped. With external etcd, the archive has only the
@@ -108,7 +109,10 @@ func writeBackup(cmd *cobra.Command, file backup.File, writeArchive func(io.Writ
 	case isTerminal(cmd.OutOrStdout()):
 		err = errors.New("standard output is a terminal: redirect it to a file, and run kubectl exec without -t")
 	default:
-		destination, err = "standard output", create(cmd.OutOrStdout())
+		destination = "standard output"
+		if err = restrictOutput(cmd.OutOrStdout()); err == nil {
+			err = create(cmd.OutOrStdout())
+		}
 	}
 	if err != nil {
 		return err

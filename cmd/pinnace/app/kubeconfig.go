@@ -31,7 +31,9 @@ func newKubeconfigAdmin() *cobra.Command {
 		Use:   "admin",
 		Short: "Print the admin kubeconfig of a standalone server",
 		Long: `Print the admin kubeconfig from the data directory of a standalone server.
-It contains a private key that grants full access. Do not share it.`,
+It contains a private key that grants full access. Do not share it. A file that
+it is redirected to gets mode 0600, but the output of kubectl exec or docker exec
+needs umask 077.`,
 		Example: "  (umask 077; kubectl exec pinnace-0 -- /pinnace kubeconfig admin > admin.kubeconfig)",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -40,6 +42,9 @@ It contains a private key that grants full access. Do not share it.`,
 			}
 			content, err := readAdminKubeconfig(dataDir, server, cmd.ErrOrStderr())
 			if err != nil {
+				return err
+			}
+			if err := restrictOutput(cmd.OutOrStdout()); err != nil {
 				return err
 			}
 			_, err = cmd.OutOrStdout().Write(content)

@@ -13,6 +13,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -53,7 +55,7 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 		if slices.Contains(user.Groups, "") || user.Signer == "" {
 			return usageError{errors.New("--group and --signer must not be empty")}
 		}
-		if err := checkLoginSigner(user.Signer); err != nil {
+		if err := errors.Join(checkLoginNames(user.Name, user.Groups), checkLoginSigner(user.Signer)); err != nil {
 			return usageError{err}
 		}
 		client, err := c.connect(ctx)
@@ -77,6 +79,17 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 	return command
 }
 
+// checkLoginNames refuses names that a kubeconfig cannot hold, or that would not stay text in a terminal.
+func checkLoginNames(user string, groups []string) error {
+	isControl := func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Noncharacter_Code_Point) }
+	for _, name := range append([]string{user}, groups...) {
+		if !utf8.ValidString(name) || strings.ContainsFunc(name, isControl) {
+			return fmt.Errorf("the name %q must be UTF-8 text without control characters", name)
+		}
+	}
+	return nil
+}
+
 func checkLoginSigner(signer string) error {
 	if signer == enrollment.DefaultSigner || signer == signers.ClientSignerName || signer == signers.PeerSignerName {
 		return fmt.Errorf("certificates from --signer=%s cannot log in", signer)
@@ -96,7 +109,7 @@ func restrictOutput(out io.Writer) error {
 		return err
 	}
 	if err := file.Chmod(0o600); err != nil {
-		return fmt.Errorf("other users could read the credentials in the output file: %w", err)
+		return fmt.Errorf("other users could read the credentials in the output file; create it with umask 077: %w", err)
 	}
 	return nil
 }

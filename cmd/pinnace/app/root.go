@@ -58,6 +58,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	expandHomeDirs(root)
+	refuseLinesInLists(root)
 	addStandardCommands(root)
 	command, err := findCommand(root, args)
 	if err == nil {

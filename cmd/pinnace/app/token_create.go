@@ -113,7 +113,7 @@ func (f *tokenFlags) complete(c *clientCommand) (request enrollment.TokenRequest
 	errs = append(errs, err)
 	if request.Kubeconfig {
 		request.Signer = cmp.Or(request.Signer, certificatesv1.KubeAPIServerClientSignerName)
-		errs = append(errs, checkLoginSigner(request.Signer))
+		errs = append(errs, checkLoginNames(f.login, f.groups), checkLoginSigner(request.Signer))
 	} else if request.Path != "" {
 		_, err = filesOf(request.Path)
 		errs = append(errs, err)
