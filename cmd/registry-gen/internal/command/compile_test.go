@@ -36,26 +36,29 @@ func TestCheckCompiles(t *testing.T) {
 	}
 }
 
-func TestCheckCompilesNamesTheStrategy(t *testing.T) {
-	for method, want := range map[string]string{
-		"func (strategy) Validate() error { return nil }":    "robot/validate.go",
-		"func (*strategy) Validate() []error { return nil }": "robot/validate.go",
-		"": "robot/strategy.go",
+func TestCheckCompilesHasOneMessage(t *testing.T) {
+	const assignment = "var _ robot.Strategy = robot.NewStrategy()"
+	for _, test := range []struct{ method, use string }{
+		{"func (strategy) Validate() error { return nil }", "func validate() []error { return robot.NewStrategy().Validate() }"},
+		{"func (strategy) Validate() error { return nil }", assignment},
+		{"func (*strategy) Validate() []error { return nil }", assignment},
+		{"", assignment},
+		{"", "type robot struct{}\nvar _ = robot.NewStrategy"},
 	} {
 		generated := map[string][]byte{
 			"robot/generated.go": []byte("package robot\ntype Strategy interface{ Validate() []error }"),
-			"rest/generated.go":  []byte("package rest\nimport `example.com/toys/robot`\nvar _ robot.Strategy = robot.NewStrategy()"),
+			"rest/generated.go":  []byte("package rest\nimport `example.com/toys/robot`\n" + test.use),
 		}
 		root := t.TempDir()
 		require.NoError(t, os.CopyFS(root, fstest.MapFS{
 			"go.mod":             {Data: []byte("module example.com/toys\ngo 1.26.0\n")},
 			"robot/generated.go": {Data: generated["robot/generated.go"]},
 			"rest/generated.go":  {Data: generated["rest/generated.go"]},
-			"robot/strategy.go":  {Data: []byte("package robot\ntype strategy struct{}\nfunc NewStrategy() strategy { return strategy{} }")},
-			"robot/validate.go":  {Data: []byte("package robot\n" + method)},
+			"robot/strategy.go":  {Data: []byte("package robot\ntype strategy struct{}\nfunc NewStrategy() strategy { return strategy{} }\n" + test.method)},
 		}))
-		if err := checkCompiles(root, generated, &strings.Builder{}); !strings.HasPrefix(fmt.Sprint(err), want+": strategy needs the method Validate") {
-			t.Errorf("%q: got the error %v, want one for %s", method, err, want)
+		message, details, _ := strings.Cut(fmt.Sprint(checkCompiles(root, generated, &strings.Builder{})), "\n")
+		if !strings.Contains(message, "signature") || !strings.Contains(message, "rename") || !strings.Contains(details, "rest/generated.go:") {
+			t.Errorf("%+v: got %q and %q, want both remedies and the compiler's errors", test, message, details)
 		}
 	}
 }
