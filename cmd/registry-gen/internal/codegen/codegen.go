@@ -282,9 +282,6 @@ func (g *Generator) loadReachable(roots []types.Name) error {
 // Universe returns the loaded types. Generated methods, such as DeepCopy, are not included.
 func (g *Generator) Universe() types.Universe { return g.context.Universe }
 
-// Warnings returns the list that Run reports.
-func (g *Generator) Warnings() *problem.List { return &g.warnings }
-
 // Run runs the generators and returns the content of each generated file, keyed by its path in the module.
 func (g *Generator) Run() (map[string][]byte, error) {
 	if err := g.withScratch(g.run); err != nil {

@@ -107,3 +107,10 @@ func TestProblemsHavePositions(t *testing.T) {
 		})
 	}
 }
+
+func TestLossyConversionFailsWithoutStrict(t *testing.T) {
+	out, err := generate(t, newModule(t, "lossy"))
+	if err == nil || !strings.Contains(out, "conversion between v1 and v2 drops color") || strings.Contains(out, "warning:") {
+		t.Errorf("got %v, want an error about the dropped field:\n%s", err, out)
+	}
+}

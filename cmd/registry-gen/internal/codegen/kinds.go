@@ -187,7 +187,7 @@ func (g *Generator) checkCopy(k *kind, version string, problems *problem.List) {
 	if len(conflicts) > 0 {
 		problems.Add(m.Pos, m.String(), "%s and %s have different types for %s; %s", k.hub(), version, list(conflicts), hint)
 	} else if lost := append(onlyHub, onlySpoke...); len(lost) > 0 {
-		g.warnings.Add(m.Pos, m.String(), "conversion between %s and %s drops %s; %s", k.hub(), version, list(lost), hint)
+		problems.Add(m.Pos, m.String(), "conversion between %s and %s drops %s; %s", k.hub(), version, list(lost), hint)
 	}
 }
 

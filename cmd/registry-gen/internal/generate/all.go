@@ -91,7 +91,7 @@ func (g *generator) generateAll() error {
 			group.Resources[i].Resource, group.Resources[i].GeneratedValidation = group.Group.Resources[i], len(group.Spokes()) > 0
 		}
 		for _, r := range group.Group.Resources {
-			handwritten.WarnOfStoreVersion(g.Tree, registryDir(group.Dir, r.Package()), group.Group, r, kubernetes.Warnings())
+			handwritten.CheckStoreWithoutGeneratedCode(g.Tree, registryDir(group.Dir, r.Package()), group.Group, r, &g.problems)
 		}
 	}
 	if err := g.check(hub.WithoutGenerated(kubernetes.Universe())); err != nil {

@@ -58,15 +58,15 @@ func (c checker) checkStoreVersion(tree *source.Tree, group *declaration.Group, 
 	}
 }
 
-// WarnOfStoreVersion covers what checkStoreVersion cannot see in a module that does not keep its generated code.
-func WarnOfStoreVersion(tree *source.Tree, dir string, group *declaration.Group, r declaration.Resource, warnings *problem.List) {
+// CheckStoreWithoutGeneratedCode covers what checkStoreVersion cannot see in a module that does not keep its generated code.
+func CheckStoreWithoutGeneratedCode(tree *source.Tree, dir string, group *declaration.Group, r declaration.Resource, problems *problem.List) {
 	if !r.OwnStore() || r.StoredAs != "" || generatedStorePackage(tree, dir) != "" {
 		return
 	}
 	m, stored := r.ComputedMarker, group.StoreVersion(r)
 	for _, other := range slices.Sorted(maps.Keys(r.Packages)) {
 		if version.CompareKubeAwareVersionStrings(other, stored) < 0 {
-			warnings.Add(m.Pos, m.String(), "objects that the store holds as %[1]s would lose fields; add +pinnace:storedAs=%[2]s "+
+			problems.Add(m.Pos, m.String(), "objects that the store holds as %[1]s would lose fields; add +pinnace:storedAs=%[2]s "+
 				"if it has none, or reads them with handlers.Codec. See %[3]s", other, stored, storeGuide)
 			return
 		}
