@@ -296,11 +296,12 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
 	parameters := policyparams.NewInitializer(c.Informers, client, dynamicClient, config.DrainedNotify())
+	webhooks := c.webhookSettings()
 	author, authorInitializer := c.newAuthorAdmission()
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
-		config.EffectiveVersion, parameters, authorInitializer, loopbackInitializer{c}, c.webhookInitializer(), c.testKinds.Initializers)
+		config.EffectiveVersion, parameters, authorInitializer, loopbackInitializer{c}, webhooks.Initializer, c.testKinds.Initializers)
 	if err == nil {
-		err = c.markConfirmedWebhooks()
+		err = c.setWebhookTransform(webhooks.Transform)
 	}
 	if err != nil {
 		return fmt.Errorf("configuring admission: %w", err)

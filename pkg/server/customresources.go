@@ -4,16 +4,12 @@
 package server
 
 import (
-	"errors"
 	"net/http"
 	"slices"
 
-	genericadmission "k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
-	webhookinit "k8s.io/apiserver/pkg/admission/plugin/webhook/initializer"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
-	"k8s.io/apiserver/pkg/util/webhook"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
@@ -59,18 +55,6 @@ func (c CompletedConfig) newGenericServer(notFound http.Handler) (*genericapiser
 	return generic, nil
 }
 
-// markConfirmedWebhooks makes the webhooks of a standalone server heed a replacement of its CA.
-func (c *Config) markConfirmedWebhooks() error {
-	if c.pki == nil || c.Generic.AdmissionControl == nil || !c.options.CustomResources {
-		return nil
-	}
-	informers := c.Informers.Admissionregistration().V1()
-	return errors.Join(
-		informers.MutatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
-		informers.ValidatingWebhookConfigurations().Informer().SetTransform(replacement.MarkConfirmed),
-	)
-}
-
 // admissionOptions returns the options from which the admission chain is built.
 func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 	o := c.options.Admission
@@ -80,26 +64,4 @@ func (c *Config) admissionOptions() *genericoptions.AdmissionOptions {
 		o.Decorators = append(slices.Clip(o.Decorators), customresources.QualifyResourceNames(own, c.compiledGroups()))
 	}
 	return o
-}
-
-// webhookInitializer guards the clients of the admission plugins that call webhooks.
-func (c *Config) webhookInitializer() genericadmission.PluginInitializer {
-	if !c.options.CustomResources {
-		return genericadmission.PluginInitializers{}
-	}
-	wrap := func(resolver webhook.AuthenticationInfoResolver) webhook.AuthenticationInfoResolver {
-		if c.testKinds.WrapWebhooks != nil {
-			resolver = c.testKinds.WrapWebhooks(resolver)
-		}
-		return replacement.Guard{Latest: c.pki.Replacement}.WrapResolver(resolver)
-	}
-	return webhookinit.NewPluginInitializer(wrap, orDNS(c.testKinds.AdmissionServices))
-}
-
-// orDNS returns a test server's resolver for the Services of webhooks. Other servers store no Services, and use DNS.
-func orDNS(resolver webhook.ServiceResolver) webhook.ServiceResolver {
-	if resolver != nil {
-		return resolver
-	}
-	return webhook.NewDefaultServiceResolver()
 }

@@ -170,6 +170,20 @@ func TestAggregatedProjectsEverywhere(t *testing.T) {
 	}
 }
 
+// The aggregated server calls the webhooks for native DaemonSets too, and must find their Services as its host does.
+func TestAggregatedSkipsServiceWebhooks(t *testing.T) {
+	c := start(t, &envtest.Environment{Kinds: allkinds.Kinds{Aggregated: true}, Args: []string{"--daemonset-namespaces=default", "--skip-service-webhooks"}})
+	webhook := func(name, clientConfig string) string {
+		return "{name: " + name + ".example.com, admissionReviewVersions: [v1], sideEffects: None, clientConfig: " + clientConfig +
+			", rules: [{apiGroups: [apps, apps.pinnace.dev], apiVersions: [v1], resources: [daemonsets], operations: [CREATE]}]"
+	}
+	// The second webhook shows when the aggregated server has the configuration.
+	c.must("POST", webhookConfigurations, "{metadata: {name: a}, webhooks: ["+webhook("service", "{service: {namespace: default, name: hook}}")+"}, "+
+		webhook("probe", `{url: "https://127.0.0.1:1"}`)+`, matchConditions: [{name: probe, expression: "request.name == 'probe'"}]}]}`)
+	c.await("POST", renamedDaemonSets+"?dryRun=All", workload("probe", ""), "probe.example.com")
+	c.must("POST", renamedDaemonSets, workload("agent", ""))
+}
+
 func TestAggregatedFlagErrors(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{

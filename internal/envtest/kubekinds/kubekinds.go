@@ -90,6 +90,9 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		parts.WrapWebhooks = k.assumeWebhooks
 		parts.AdmissionServices = lenientServices{k.services}
 	}
+	if o.skipServiceWebhooks || o.clusterNodes > 0 {
+		parts.TransformWebhooks = k.transformWebhooks
+	}
 	if o.proxyClient.CertFile != "" {
 		k.aggregator = &aggregator{own: k.OwnResources}
 		parts.Filter = k.aggregator.filter
@@ -106,15 +109,12 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 
 // completeComponents creates the components that need the server's complete configuration.
 func (k *kinds) completeComponents(server *genericapiserver.GenericAPIServer, storage testkinds.Storage) error {
-	var errs [3]error
+	var errs [2]error
 	if k.aggregator != nil {
 		errs[0] = k.openAggregator(server, storage)
 	}
-	if k.options.skipServiceWebhooks || k.options.clusterNodes > 0 {
-		errs[1] = k.transformWebhooks()
-	}
 	if k.options.clusterNodes > 0 {
-		k.cluster, errs[2] = k.newCluster()
+		k.cluster, errs[1] = k.newCluster()
 	}
 	k.trustPublisher = k.newTrustPublisher()
 	return errors.Join(errs[:]...)

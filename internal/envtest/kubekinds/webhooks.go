@@ -23,34 +23,25 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 )
 
 // transformWebhooks changes how the admission plugins see the webhooks that name a Service. The stored objects stay as they are.
-func (k *kinds) transformWebhooks() error {
-	transform := func(object any) (any, error) {
-		object, err := replacement.MarkConfirmed(object) // the server's transform, which this one replaces
-		switch c := object.(type) {
-		case *registrationv1.MutatingWebhookConfiguration:
-			for i := range c.Webhooks {
-				dropPlaceholderCA(&c.Webhooks[i].ClientConfig)
-			}
-			c.Webhooks = slices.DeleteFunc(c.Webhooks, func(w registrationv1.MutatingWebhook) bool { return k.skips(w.Name, w.ClientConfig) })
-		case *registrationv1.ValidatingWebhookConfiguration:
-			for i := range c.Webhooks {
-				dropPlaceholderCA(&c.Webhooks[i].ClientConfig)
-			}
-			c.Webhooks = slices.DeleteFunc(c.Webhooks, func(w registrationv1.ValidatingWebhook) bool { return k.skips(w.Name, w.ClientConfig) })
+func (k *kinds) transformWebhooks(object any) (any, error) {
+	switch c := object.(type) {
+	case *registrationv1.MutatingWebhookConfiguration:
+		for i := range c.Webhooks {
+			dropPlaceholderCA(&c.Webhooks[i].ClientConfig)
 		}
-		return object, err
+		c.Webhooks = slices.DeleteFunc(c.Webhooks, func(w registrationv1.MutatingWebhook) bool { return k.skips(w.Name, w.ClientConfig) })
+	case *registrationv1.ValidatingWebhookConfiguration:
+		for i := range c.Webhooks {
+			dropPlaceholderCA(&c.Webhooks[i].ClientConfig)
+		}
+		c.Webhooks = slices.DeleteFunc(c.Webhooks, func(w registrationv1.ValidatingWebhook) bool { return k.skips(w.Name, w.ClientConfig) })
 	}
-	informers := k.Informers.Admissionregistration().V1()
-	return errors.Join(
-		informers.MutatingWebhookConfigurations().Informer().SetTransform(transform),
-		informers.ValidatingWebhookConfigurations().Informer().SetTransform(transform),
-	)
+	return object, nil
 }
 
 // dropPlaceholderCA removes a caBundle that a container was to replace. No client can be created with it.

@@ -62,6 +62,7 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	o.SecureServing.BindPort = 0
 	o.Test.Etcd = testsettings.Etcd{NoFsync: p.Options.Test.Etcd.NoFsync, ImmediateProgress: true}
 	o.Test.AllowAllNamespaces = true
+	o.SetHostWebhooks(&settings.Webhooks)
 	// There is no other replica to which clients could move.
 	o.ServerRun.ShutdownDelayDuration = 0
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = p.Options.ServerRun.ShutdownWatchTerminationGracePeriod

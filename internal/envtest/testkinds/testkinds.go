@@ -27,6 +27,7 @@ import (
 	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/kube-openapi/pkg/common"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
@@ -69,6 +70,15 @@ type Aggregated struct {
 	DaemonSetNamespaces []string
 	// Resolve waits for the server, and returns its address. It returns nil for another Service, or if the server does not start.
 	Resolve func(namespace, service string) *url.URL
+	// Webhooks is set by the host, before it starts.
+	Webhooks Webhooks
+}
+
+// Webhooks is how a server calls admission webhooks. An aggregated test server uses its host's, because Services have no DNS names.
+type Webhooks struct {
+	Initializer admission.PluginInitializer
+	// Transform changes the cached configurations.
+	Transform cache.TransformFunc
 }
 
 // Server is what the kinds need from the server.
@@ -124,6 +134,8 @@ type Parts struct {
 	AdmissionServices, ConversionServices webhook.ServiceResolver
 	// WrapWebhooks, if set, changes the clients of admission webhooks.
 	WrapWebhooks webhook.AuthenticationInfoResolverWrapper
+	// TransformWebhooks, if set, changes their cached configurations.
+	TransformWebhooks cache.TransformFunc
 
 	Initializers admission.PluginInitializers
 	// NamespaceDelay holds back the namespace controller. Many suites finalize a namespace themselves, and fail on a conflict.

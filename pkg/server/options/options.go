@@ -125,7 +125,8 @@ type Options struct {
 
 	extension Extension
 	// testKinds is nil except in test servers.
-	testKinds testkinds.Options
+	testKinds    testkinds.Options
+	hostWebhooks *testkinds.Webhooks
 	// setup is nil until Extend is called.
 	setup *setup
 	// goawayFlag is nil until AddFlags is called in aggregated mode.

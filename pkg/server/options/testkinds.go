@@ -58,3 +58,9 @@ func (o *Options) validateTestKinds() []error {
 	}
 	return errs
 }
+
+// SetHostWebhooks makes an aggregated test server call webhooks as its host does. It is for use by the test launcher.
+func (o *Options) SetHostWebhooks(host *testkinds.Webhooks) { o.hostWebhooks = host }
+
+// HostWebhooks returns the argument of SetHostWebhooks, or nil.
+func (o *Options) HostWebhooks() *testkinds.Webhooks { return o.hostWebhooks }
