@@ -24,10 +24,10 @@ import (
 // Tools act at once on two responses, which therefore wait for the controller. After a deletion, they use the name again. After
 // the creation of a source that adopts a native DaemonSet, they prune that DaemonSet, unless it is a copy by then.
 
-const (
-	minPollInterval = 2 * time.Millisecond
-	maxPollInterval = 100 * time.Millisecond
-)
+// pollInterval grows with a wait, which normally ends within milliseconds.
+func pollInterval(began time.Time) time.Duration {
+	return min(max(time.Since(began)/4, 2*time.Millisecond), 100*time.Millisecond)
+}
 
 // storedRequest is a deletion or an adoption that is stored, and that the controller has yet to carry out.
 type storedRequest struct {
@@ -72,7 +72,7 @@ func (s *requestState) awaitCompletion(ctx context.Context, shutdown <-chan stru
 	s.mu.Lock()
 	left := slices.Clone(s.stored)
 	s.mu.Unlock()
-	if len(left) == 0 {
+	if len(left) == 0 || s.fromGarbageCollector {
 		return nil
 	}
 	ctx, cancel := withTimeToRespond(ctx)
@@ -85,7 +85,7 @@ func (s *requestState) awaitCompletion(ctx context.Context, shutdown <-chan stru
 			cancel()
 		}
 	}()
-	for began := time.Now(); sleep.For(ctx, min(max(time.Since(began)/4, minPollInterval), maxPollInterval)); {
+	for began := time.Now(); sleep.For(ctx, pollInterval(began)); {
 		for left[0].isComplete(ctx) {
 			if left = left[1:]; len(left) == 0 {
 				return nil

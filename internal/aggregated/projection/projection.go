@@ -172,10 +172,7 @@ func (p *Projector) withHostDecision(next http.Handler, config *genericapiserver
 		}
 		ctx, state := withRequestState(registryctx.With(privileged.Allow(r.Context()), registryctx.HostGates{}))
 		r = r.WithContext(ctx)
-		if isGarbageCollector(r) {
-			next.ServeHTTP(w, r)
-			return
-		}
+		state.fromGarbageCollector = isGarbageCollector(r)
 		next.ServeHTTP(responsewriter.WrapForHTTP1Or2(&delayedResponse{
 			ResponseWriter: w,
 			wait:           func() error { return state.awaitCompletion(ctx, shutdown, config.ShutdownDelayDuration) },

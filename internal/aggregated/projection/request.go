@@ -14,9 +14,14 @@ import (
 
 // requestState is shared by the attempts of one request. Admission runs again after a conflict, and for each object of a collection.
 type requestState struct {
+	// fromGarbageCollector is true for a request that must not wait for the controller.
+	fromGarbageCollector bool
+
 	namespace atomic.Pointer[corev1.Namespace]
 	// verdicts maps each question to its refusal, or to nil.
 	verdicts sync.Map
+	// adopted maps the name of a source to the native DaemonSet, or nil, whose adoption the verdict is about.
+	adopted sync.Map
 	// awaited has the names of the sources whose deletion or adoption the response waits for, once that is stored.
 	awaited sync.Map
 

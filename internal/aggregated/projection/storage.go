@@ -177,11 +177,13 @@ func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.Daemo
 	if err != nil {
 		return record{}, apierrors.NewServiceUnavailable(fmt.Sprintf("reading the native DaemonSet to adopt: %v", err))
 	}
-	if native == nil {
-		return record{Pending: previous.Pending}, nil // keep Pending, in case the controller is creating the copy
-	}
-	if previous.owns(source, native) {
+	if native != nil && previous.owns(source, native) {
 		return previous, nil
+	}
+	// The request's first read counts, because a DaemonSet that appears later has had no verdict.
+	first, _ := requestStateFrom(ctx).adopted.LoadOrStore(source.Name, native)
+	if native = first.(*appsv1.DaemonSet); native == nil {
+		return record{Pending: previous.Pending}, nil // keep Pending, in case the controller is creating the copy
 	}
 	if owner := metav1.GetControllerOf(native); owner != nil {
 		return record{}, apierrors.NewBadRequest(fmt.Sprintf("cannot adopt the native DaemonSet: it is controlled by %s %q", owner.Kind, owner.Name))

@@ -11,22 +11,19 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
-const (
-	// maxDryRuns bounds the attempts of one verdict, if other clients keep replacing the native DaemonSet.
-	maxDryRuns = 3
-	// copyPollInterval is how often a request looks for a copy that the controller is creating.
-	copyPollInterval = 50 * time.Millisecond
-)
+// maxDryRuns bounds the attempts of one verdict, if other clients keep replacing the native DaemonSet.
+const maxDryRuns = 3
 
 // verdict refuses a request if the cluster would refuse the author's same request for the copy. It is the last step of validating
 // admission, so it also sees dry runs, but no request that is refused already. Its Projector sends only dry runs.
@@ -79,7 +76,7 @@ func (v verdict) judge(ctx context.Context, a admission.Attributes) error {
 	case !enabled:
 		return v.unprojectedWrite(ctx, source, old)
 	case source.DeletionTimestamp != nil:
-		return v.terminatingWrite(ctx, source, old, a.GetSubresource() != "")
+		return v.terminatingWrite(ctx, a, source, old)
 	default:
 		return v.write(ctx, a, source, cmp.Or(old, &appsv1.DaemonSet{}))
 	}
@@ -90,13 +87,12 @@ func (v verdict) isNamespaceEnding(ctx context.Context, name string) bool {
 	return err == nil && (namespace == nil || namespace.DeletionTimestamp != nil)
 }
 
-// question identifies the content that a verdict is about.
+// question identifies the content that a verdict is about, by the revisions of the copy before and after the request.
 type question struct {
-	name, revision string
-	adopting       bool
-	// deletion is empty for a write. A deletion is judged again if the controller has written the first copy since.
+	name, oldRevision, revision string
+	adopting                    bool
+	// deletion is empty for a write.
 	deletion metav1.DeletionPropagation
-	copied   bool
 }
 
 // decide returns the result of ask, or the one that the request has for this question already. Storage runs admission again after a
@@ -121,22 +117,37 @@ func decide(ctx context.Context, q question, ask func() error) error {
 }
 
 // isRefusal reports whether err is about the request, and not a race or a failure to get the request to the cluster's admission.
+// It goes by the reason, because a webhook's refusal can have any status code.
 func isRefusal(err error) bool {
 	_, responded := errors.AsType[*apierrors.StatusError](err)
-	return responded && !isRace(err) && !apierrors.IsTimeout(err) && !apierrors.IsTooManyRequests(err) && !apierrors.IsUnauthorized(err)
+	reason := apierrors.ReasonForError(err)
+	return responded && !isRace(err) && reason != metav1.StatusReasonTimeout && reason != metav1.StatusReasonTooManyRequests
 }
 
-// awaitFirstCopy waits while the controller is creating the copy of a stored source. Until then, the host could not judge an update
-// or a deletion. The next steps meet the same errors, and report them.
-func (v verdict) awaitFirstCopy(ctx context.Context, stored *appsv1.DaemonSet) {
-	_ = wait.PollUntilContextCancel(ctx, copyPollInterval, true, func(ctx context.Context) (done bool, err error) {
-		r, _ := v.key.verify(stored)
-		if r.Pending == "" || findCondition(&stored.Status, conditionProjected) != nil {
-			return true, nil
+// awaitCopy waits until the copy has a stored source's last change, because the host judges a request by the copy. It does not wait
+// for a source that reports a problem, and leaves half of the request's time for the verdict. The next steps meet the same errors.
+func (v verdict) awaitCopy(ctx context.Context, stored *appsv1.DaemonSet) {
+	if requestStateFrom(ctx).fromGarbageCollector {
+		return
+	}
+	if deadline, limited := ctx.Deadline(); limited {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
+	}
+	for began := time.Now(); stored != nil && isOnItsWay(stored) && sleep.For(ctx, pollInterval(began)); {
+		latest, err := v.sources.get(ctx, cache.MetaObjectToName(stored))
+		if err != nil {
+			return
 		}
-		stored, err = v.sources.get(ctx, cache.MetaObjectToName(stored))
-		return stored == nil, err
-	})
+		stored = latest
+	}
+}
+
+// isOnItsWay reports whether the controller is expected to write a source's last change at any moment.
+func isOnItsWay(source *appsv1.DaemonSet) bool {
+	projected := findCondition(&source.Status, conditionProjected)
+	return source.DeletionTimestamp == nil && isPending(&source.Status) && (projected == nil || projected.Status == corev1.ConditionTrue)
 }
 
 // refreshed returns r with the revisions that are stored now. The controller may have written the copy since the request began.
@@ -149,9 +160,15 @@ func (v verdict) refreshed(ctx context.Context, source *appsv1.DaemonSet, r reco
 	return r
 }
 
-// asCopy stands in for the native DaemonSet of a source that has none.
-func (v verdict) asCopy(source *appsv1.DaemonSet, r record) *appsv1.DaemonSet {
-	native := desiredCopy(source, nil, r, v.sources.qualifiedName(source.Name), "")
+// asCopy returns the native DaemonSet that a source stands for: copied if that has the source's content, and otherwise what the
+// controller would make of it. copied can be nil.
+func (v verdict) asCopy(source, copied *appsv1.DaemonSet) *appsv1.DaemonSet {
+	r, _ := v.key.verify(source)
+	revision, _ := v.key.copyRevision(source, r) // the caller has computed it before
+	if copied != nil && copied.Annotations[revisionAnnotation] == revision {
+		return copied
+	}
+	native := desiredCopy(source, copied, r, v.sources.qualifiedName(source.Name), revision)
 	addKeptLabels(native, v.keptLabels(source))
 	return native
 }

@@ -68,13 +68,15 @@ func TestDecide(t *testing.T) {
 		responses []error
 		want      int32
 	}{
-		"accepted":                    {[]error{nil}, 0},
-		"refused":                     {[]error{apierrors.NewBadRequest("no")}, http.StatusBadRequest},
-		"a webhook's conflict":        {[]error{webhookConflict}, http.StatusConflict},
-		"races":                       {[]error{byKind, gone, nil}, 0},
-		"only races":                  {[]error{byKind, byKind, byKind}, http.StatusTooManyRequests},
-		"no response":                 {[]error{errors.New("connection refused")}, http.StatusTooManyRequests},
-		"Pinnace's token has expired": {[]error{apierrors.NewUnauthorized("")}, http.StatusTooManyRequests},
+		"accepted":             {[]error{nil}, 0},
+		"refused":              {[]error{apierrors.NewBadRequest("no")}, http.StatusBadRequest},
+		"a webhook's conflict": {[]error{webhookConflict}, http.StatusConflict},
+		"races":                {[]error{byKind, gone, nil}, 0},
+		"only races":           {[]error{byKind, byKind, byKind}, http.StatusTooManyRequests},
+		"no response":          {[]error{errors.New("connection refused")}, http.StatusTooManyRequests},
+		"the host is busy":     {[]error{apierrors.NewTimeoutError("", 0)}, http.StatusTooManyRequests},
+		"a webhook's 401":      {[]error{&apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusUnauthorized}}}, http.StatusUnauthorized},
+		"a webhook's 504":      {[]error{&apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusGatewayTimeout}}}, http.StatusGatewayTimeout},
 	} {
 		ctx, _ := withRequestState(t.Context())
 		asked := 0

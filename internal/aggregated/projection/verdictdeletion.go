@@ -23,56 +23,44 @@ func (v verdict) deletion(ctx context.Context, a admission.Attributes, source *a
 	if v.isNamespaceEnding(ctx, source.Namespace) {
 		return nil // the namespace controller deletes the copy, and nobody can use the name again
 	}
-	revision, err := v.key.revision(source)
+	r, _ := v.key.verify(source)
+	revision, err := v.key.copyRevision(source, r)
 	if err != nil {
 		return err
 	}
-	r, _ := v.key.verify(source)
-	return decide(ctx, question{name: source.Name, revision: revision, deletion: policy, copied: r.mayHaveCopy()}, func() error {
-		v.awaitFirstCopy(ctx, source)
+	return decide(ctx, question{name: source.Name, oldRevision: revision, deletion: policy}, func() error {
+		v.awaitCopy(ctx, source)
 		return v.tryDeletion(ctx, a, source, r, policy)
 	})
 }
 
 func (v verdict) tryDeletion(ctx context.Context, a admission.Attributes, source *appsv1.DaemonSet, r record, policy metav1.DeletionPropagation) error {
-	orphans := policy == metav1.DeletePropagationOrphan
-	native, err := v.getNative(ctx, source.Namespace, source.Name)
-	switch {
-	case !apierrors.IsForbidden(err):
-	case !r.mayHaveCopy() || v.goesWithNamespace(ctx, source, err):
-		err = nil // there is no copy to look for
-	case orphans:
-		warn(ctx, fmt.Sprintf("Pinnace may not detach the copy of %q, so its pods keep running, but %s", source.Name, needsRepair))
-		err = nil
-	}
+	orphans, terminating := policy == metav1.DeletePropagationOrphan, source.DeletionTimestamp != nil
+	native, err := v.findCopy(ctx, source, r, orphans)
 	if err != nil {
 		return err
 	}
-	if native == nil {
-		requestStateFrom(ctx).awaited.Store(source.Name, true)
-		return v.author.Delete(ctx, a, v.asCopy(source, r), policy)
-	}
-	if !r.owns(source, native) {
+	if native != nil && !r.owns(source, native) {
 		r = v.refreshed(ctx, source, r)
 	}
-	terminating := source.DeletionTimestamp != nil
-	if !orphans && !terminating && !r.owns(source, native) && native.Labels[sourceUIDLabel] == string(source.UID) && native.DeletionTimestamp == nil {
+	var copied *appsv1.DaemonSet
+	switch {
+	case native == nil:
+	case r.owns(source, native):
+		copied = native
+		copied.ResourceVersion = "" // a change of the status must not hide the verdict
+	case !orphans && !terminating && native.Labels[sourceUIDLabel] == string(source.UID) && native.DeletionTimestamp == nil:
 		return v.forbidden(source, "its pods would keep running, because the copy is not known to be from this version of the DaemonSet. "+
 			`To keep them, delete it with "--cascade=orphan". To stop them, first run: `+v.adoptCommand(source))
 	}
 	mayBeInFlight := orphans && r.Deletion != "" && r.Deletion != policy
 	r.setDeletion(policy)
-	native.ResourceVersion = "" // a change of the status must not hide the verdict
 	planned := planDeletion(source, native, r)
-	switch {
-	case planned.optional:
-	case planned.remove != nil, planned.detach != nil && orphans && !terminating:
-		err = v.dryRunDeletion(ctx, a, native, r.Deletion)
-	case !orphans:
-		err = v.carryOut(ctx, planned)
-	}
-	if err != nil {
-		return err
+	// Orphaning is the way out of a stored deletion that the cluster has begun to refuse.
+	if !orphans || !terminating || planned.remove != nil {
+		if err := v.dryRunDeletion(ctx, a, v.asCopy(source, copied), hostRequest(planned, copied, policy), policy); err != nil {
+			return err
+		}
 	}
 	warnOfSurvivors(ctx, source.Name, planned, mayBeInFlight)
 	if planned.remove == nil || len(native.Finalizers) == 0 {
@@ -81,27 +69,64 @@ func (v verdict) tryDeletion(ctx context.Context, a admission.Attributes, source
 	return nil
 }
 
-// dryRunDeletion asks for both verdicts at once, so that a collection behind a webhook takes as long as a native one.
-func (v verdict) dryRunDeletion(ctx context.Context, a admission.Attributes, native *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
+// findCopy returns the native DaemonSet of a source's name, or nil. Without a RoleBinding, it fails only if pods would have to stop.
+func (v verdict) findCopy(ctx context.Context, source *appsv1.DaemonSet, r record, orphans bool) (*appsv1.DaemonSet, error) {
+	native, err := v.getNative(ctx, source.Namespace, source.Name)
+	switch {
+	case !apierrors.IsForbidden(err):
+		return native, err
+	case !r.mayHaveCopy() || v.goesWithNamespace(ctx, source, err):
+		return nil, nil
+	case orphans:
+		warn(ctx, fmt.Sprintf("Pinnace may not detach the copy of %q, so its pods keep running, but %s", source.Name, needsRepair))
+		return nil, nil
+	default:
+		return nil, err
+	}
+}
+
+// hostRequest returns what the host must accept for a deletion. An orphaning one detaches the copy, but would delete a native DaemonSet.
+func hostRequest(planned deletionPlan, copied *appsv1.DaemonSet, policy metav1.DeletionPropagation) deletionPlan {
+	switch {
+	case planned.optional:
+		return deletionPlan{}
+	case policy == metav1.DeletePropagationOrphan:
+		return deletionPlan{remove: copied, policy: policy}
+	default:
+		return planned
+	}
+}
+
+// dryRunDeletion asks for both verdicts at once, so that a collection behind a webhook takes as long as a native one. The author's
+// does not depend on the plan, which can change until the controller acts.
+func (v verdict) dryRunDeletion(ctx context.Context, a admission.Attributes, old *appsv1.DaemonSet, request deletionPlan, policy metav1.DeletionPropagation) error {
 	var hostErr error
 	var host sync.WaitGroup
-	host.Go(func() { hostErr = v.carryOut(ctx, deletionPlan{remove: native, policy: policy}) })
-	authorErr := v.author.Delete(ctx, a, native, policy)
+	host.Go(func() { hostErr = v.carryOut(ctx, request) })
+	authorErr := v.author.Delete(ctx, a, old, policy)
 	host.Wait()
 	return cmp.Or(hostErr, authorErr)
 }
 
 // terminatingWrite judges an update of a source that is being deleted. No such update reaches the copy.
-func (v verdict) terminatingWrite(ctx context.Context, source, old *appsv1.DaemonSet, statusOnly bool) error {
+func (v verdict) terminatingWrite(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
 	r, _ := v.key.verify(old)
 	background := r.Deletion == metav1.DeletePropagationBackground
 	// A native DaemonSet would be gone, and an apply would create the next one.
-	expectsPods := background && awaitsOnlyController(old) && !statusOnly && slices.Equal(source.Finalizers, old.Finalizers) &&
+	expectsPods := background && awaitsOnlyController(old) && a.GetSubresource() == "" && slices.Equal(source.Finalizers, old.Finalizers) &&
 		apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)
-	switch {
-	case source.Generation != old.Generation, expectsPods:
+	if source.Generation != old.Generation || expectsPods {
 		return v.forbidden(source, "it is being deleted, so the change would not reach its pods. "+
 			`Apply it again once it is gone. To keep the pods of a copy that still exists, first delete it with "--cascade=orphan"`)
+	}
+	if !hasSameContent(source, old) {
+		before := desiredCopy(old, nil, r, v.sources.qualifiedName(old.Name), "")
+		after := desiredCopy(source, nil, r, v.sources.qualifiedName(old.Name), "")
+		if err := v.author.Write(ctx, a, after, before); err != nil {
+			return err
+		}
+	}
+	switch {
 	case hasFinalizer(old) && !hasFinalizer(source):
 		warnOfRemovedFinalizer(ctx, source.Name)
 	case background && awaitsOnlyController(source) && !awaitsOnlyController(old) && !v.isNamespaceEnding(ctx, source.Namespace):

@@ -23,9 +23,9 @@ import (
 type writeRequest struct {
 	admission.Attributes
 	// source is as storage will make it, and record is its record. old is empty on creation.
-	source, old *appsv1.DaemonSet
-	record      record
-	adopting    bool
+	source, old      *appsv1.DaemonSet
+	record           record
+	signed, adopting bool
 	// restoring is true if a backup tool creates the source, which must work in any order. Anyone can claim that.
 	restoring bool
 	// changed is true if the request gives the copy new content.
@@ -45,11 +45,7 @@ func (v verdict) write(ctx context.Context, a admission.Attributes, source, old 
 	if err := (signingStorage{Projector: v.Projector}).prepareWrite(ctx, source, old); err != nil {
 		return err
 	}
-	var valid bool
-	if w.record, valid = v.key.verify(source); !valid {
-		warnNotProjected(ctx, v.notAuthorized(source).message) // only an adoption runs it, and that gets a verdict
-		return nil
-	}
+	w.record, w.signed = v.key.verify(source)
 	oldRecord, _ := v.key.verify(old)
 	revision, err := v.key.copyRevision(source, w.record)
 	oldRevision, oldErr := v.key.copyRevision(old, oldRecord)
@@ -60,7 +56,8 @@ func (v verdict) write(ctx context.Context, a admission.Attributes, source, old 
 	if !w.changed && (statusOnly || !slices.Equal(source.Finalizers, old.Finalizers)) {
 		return nil
 	}
-	return decide(ctx, question{name: source.Name, revision: revision, adopting: w.adopting}, func() error { return v.tryWrite(ctx, w) })
+	q := question{name: source.Name, oldRevision: oldRevision, revision: revision, adopting: w.adopting}
+	return decide(ctx, q, func() error { return v.tryWrite(ctx, w) })
 }
 
 // hasSameContent compares what the copy gets from a source.
@@ -71,16 +68,13 @@ func hasSameContent(source, old *appsv1.DaemonSet) bool {
 
 // tryWrite follows the controller's plan as a dry run.
 func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
-	v.awaitFirstCopy(ctx, w.old)
-	projected := cmp.Or(findCondition(&w.old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
-	mayRecreate := projected.Reason != reasonCopyMissing
-	planned, err := v.planCopy(ctx, w.source, w.record, mayRecreate)
-	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
-		planned, err = v.planCopy(ctx, w.source, v.refreshed(ctx, w.source, w.record), mayRecreate)
-	}
+	v.awaitCopy(ctx, w.old)
+	planned, err := v.planRequest(ctx, w)
 	if apierrors.IsForbidden(err) && (w.restoring || !w.changed) { // Pinnace has no RoleBinding yet
-		planned = plan{problem: new(copyFailed(err))}
-	} else if err != nil {
+		warnNotProjected(ctx, copyFailed(err).message)
+		return v.admitWrite(ctx, w, v.asCopy(w.source, nil), plan{})
+	}
+	if err != nil {
 		return err
 	}
 	if planned.problem != nil {
@@ -93,12 +87,28 @@ func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
 	if w.old.UID == "" && planned.native != nil && w.adopting {
 		requestStateFrom(ctx).awaited.Store(w.source.Name, true)
 	}
-	return v.admitWrite(ctx, w, result, planned.native)
+	return v.admitWrite(ctx, w, result, planned)
+}
+
+// planRequest returns the plan that the controller will have once the request is stored.
+func (v verdict) planRequest(ctx context.Context, w writeRequest) (plan, error) {
+	if !w.signed {
+		native, err := v.getNative(ctx, w.source.Namespace, w.source.Name)
+		return plan{native: native, problem: new(v.notAuthorized(w.source))}, err
+	}
+	projected := cmp.Or(findCondition(&w.old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
+	mayRecreate := projected.Reason != reasonCopyMissing
+	planned, err := v.planCopy(ctx, w.source, w.record, mayRecreate)
+	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
+		return v.planCopy(ctx, w.source, v.refreshed(ctx, w.source, w.record), mayRecreate)
+	}
+	return planned, err
 }
 
 // tryBlockedWrite judges content that reaches the copy only once a problem has ended, perhaps without another request.
 func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned plan) error {
-	if w.old.UID == "" && !w.restoring && planned.native != nil {
+	creating := w.old.UID == "" && !w.restoring
+	if creating && planned.native != nil {
 		// If the source exists, storage fails a creation with the usual error, and retries an apply as an update.
 		existing, err := v.sources.get(ctx, cache.MetaObjectToName(w.source))
 		if err != nil {
@@ -113,16 +123,17 @@ func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned pl
 	if !w.changed {
 		return nil
 	}
-	next := v.asCopy(w.source, w.record)
-	if !w.restoring {
-		// The host finds that the name is taken only after its admission.
-		result, err := v.dryRunWrite(ctx, next)
-		if err != nil && (planned.native == nil || !isRace(err)) {
-			return err
-		}
-		next = cmp.Or(result, next)
+	// An update, unlike a creation, needs no quota.
+	next := v.asCopy(w.source, nil)
+	if !creating && planned.native != nil && apiequality.Semantic.DeepEqual(next.Spec.Selector, planned.native.Spec.Selector) {
+		next = v.asCopy(w.source, planned.native)
 	}
-	return v.admitWrite(ctx, w, next, nil)
+	// The host finds that a name is taken only after its admission.
+	result, err := v.dryRunWrite(ctx, next)
+	if err != nil && (planned.native == nil || !isRace(err)) {
+		return err
+	}
+	return v.admitWrite(ctx, w, cmp.Or(result, next), plan{})
 }
 
 // dryRunWrite returns what the host would store, or nil if it fails.
@@ -136,12 +147,14 @@ func (v verdict) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*apps
 	return result, nil
 }
 
-// admitWrite passes the copy to the cluster's admission in the author's name. native is nil if the write overwrites nothing.
-func (v verdict) admitWrite(ctx context.Context, w writeRequest, next, native *appsv1.DaemonSet) error {
-	if native == nil && w.old.UID != "" && !w.adopting {
-		native = v.asCopy(w.old, w.record) // for the author, this is still an update
+// admitWrite passes the copy to the cluster's admission in the author's name. The old object is the source's last version, even if
+// the copy lags behind, or the DaemonSet that the request takes over.
+func (v verdict) admitWrite(ctx context.Context, w writeRequest, next *appsv1.DaemonSet, planned plan) error {
+	old := planned.native
+	if planned.owned || (old == nil && w.old.UID != "" && !w.adopting) {
+		old = v.asCopy(w.old, old)
 	}
-	return v.author.Write(ctx, w.Attributes, next, native)
+	return v.author.Write(ctx, w.Attributes, next, old)
 }
 
 // nameTaken refuses a creation. A deployment tool would otherwise delete the native DaemonSet next, and stop all its pods.

@@ -28,6 +28,10 @@ func refusalTests() map[string]func(*testing.T, daemonSetRef) {
 		"author":      testAuthorsAdmission,
 		"raced":       testRefusalAfterConflict,
 		"first-copy":  testDeletionDuringFirstCopy,
+		"lagging":     testVerdictWhileCopyLags,
+		"replaced":    testReplacementAfterConflict,
+		"appeared":    testAdoptingWhatAppearsLater,
+		"claimed":     testDeletionThatDetaches,
 		"unreachable": testUnreachableWebhook,
 		"gated":       testFieldBehindFeatureGate,
 		"largest":     testLargestSource,
@@ -116,6 +120,8 @@ func testAuthorsAdmission(t *testing.T, source daemonSetRef) {
 	for _, metadata := range []string{adopting, exportedRecord} {
 		source.expectError(developer, onHostNetwork(source, metadata), http.StatusForbidden, network)
 	}
+	latest := strings.Replace(source.manifest(exportedRecord), "agent:1", "agent:latest", 1)
+	source.expectError(developer, creation(source.collection(), latest), http.StatusUnprocessableEntity, "pin the image")
 	source.expectAbsent()
 
 	mustSend(t, developer, source.createCall(adopting))
@@ -133,16 +139,10 @@ func testAuthorsAdmission(t *testing.T, source daemonSetRef) {
 }
 
 // Another write changes the source while the request waits for its verdict, so storage merges the patch into new content.
-func testRefusalAfterConflict(t *testing.T, source daemonSetRef) {
+func testRefusalAfterConflict(_ *testing.T, source daemonSetRef) {
 	source = source.in("demo")
 	source.start()
-	var raced atomic.Bool
-	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		if request.UserInfo.Username == "dev" && !raced.Swap(true) {
-			send(t, source.cluster.admin, source.patchCall("", hostNetworkPatch))
-		}
-		return 0, nil
-	})
+	source.onFirstCall(source.patchCall("", hostNetworkPatch))
 	source.expectError(source.cluster.developer, source.imageCall("agent:2"), http.StatusForbidden, "not on the host network")
 	source.expect("agent:1", 2)
 }
@@ -167,6 +167,78 @@ func testDeletionDuringFirstCopy(t *testing.T, source daemonSetRef) {
 	}
 	source.expectError(source.cluster.admin, source.deleteCall(""), http.StatusBadRequest, "protected")
 	source.awaitRollout()
+}
+
+// Each request follows the last one before the copy has its change.
+func testVerdictWhileCopyLags(t *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	c := source.cluster
+	source.start()
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		switch {
+		case request.Operation == admissionv1.Update && !*request.DryRun:
+			return time.Second, nil
+		case request.Operation == admissionv1.Delete && strings.Contains(string(request.OldObject.Raw), `"protected":"true"`):
+			return 0, &metav1.Status{Message: "protected"}
+		}
+		return 0, nil
+	})
+	source.patch("{metadata: {labels: {tier: system}}}")
+	// The garbage collector does not wait for the copy, and anyone can send its user agent.
+	for _, agent := range []string{"generic-garbage-collector", "kubectl"} {
+		deletion := source.deleteCall("")
+		deletion.header = http.Header{"User-Agent": {agent}}
+		source.expectError(c.developer, deletion, http.StatusUnprocessableEntity, "tiers are for administrators")
+	}
+	source.patch(`{metadata: {labels: {protected: "true"}}}`)
+	source.expectError(c.admin, source.deleteCall(""), http.StatusBadRequest, "protected")
+	source.patch("{metadata: {labels: null}}")
+	mustSend(t, c.developer, source.deleteCall(""))
+}
+
+// onFirstCall sends an administrator's request during the developer's first verdict.
+func (d daemonSetRef) onFirstCall(concurrent call) {
+	var raced atomic.Bool
+	d.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if request.UserInfo.Username == "dev" && !raced.Swap(true) {
+			d.expectSuccess(concurrent)
+		}
+		return 0, nil
+	})
+}
+
+// The retry has the same new content, but another old object.
+func testReplacementAfterConflict(_ *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	source.start()
+	source.onFirstCall(source.patchCall("", "{metadata: {labels: {tier: system}}}"))
+	replace := call{method: http.MethodPut, path: source.path(), body: strings.Replace(source.manifest(""), "agent:1", "agent:2", 1)}
+	source.expectError(source.cluster.developer, replace, http.StatusUnprocessableEntity, "tiers are for administrators")
+}
+
+func testAdoptingWhatAppearsLater(t *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	native := source.native()
+	source.onFirstCall(native.createCall("labels: {tier: system}"))
+	mustSend(t, source.cluster.developer, source.createCall(adopting))
+	source.awaitProblem("NameConflict", "")
+	if labels := native.get().Labels; labels["tier"] != "system" {
+		t.Errorf("the native DaemonSet was overwritten: %v", labels)
+	}
+}
+
+// A claim spares the copy, but can be gone by the time that the controller acts.
+func testDeletionThatDetaches(t *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	source.create("labels: {tier: system}, finalizers: [example.com/hold]")
+	source.awaitRollout()
+	source.native().patch("{metadata: {labels: {app.kubernetes.io/instance: x}}}")
+	developer := source.cluster.developer
+	source.expectError(developer, source.deleteCall(""), http.StatusUnprocessableEntity, "tiers are for administrators")
+	source.native().patch("{metadata: {labels: {app.kubernetes.io/instance: null}}}")
+	source.delete("Background")
+	source.expectError(developer, source.patchCall("", "{metadata: {labels: null}}"), http.StatusUnprocessableEntity, "tiers are for administrators")
+	mustSend(t, developer, source.patchCall("", "{metadata: {finalizers: ["+projectionPrefix+"native-daemonset]}}"))
 }
 
 func testUnreachableWebhook(t *testing.T, source daemonSetRef) {

@@ -127,6 +127,7 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 	c.serve(t, enableProjection, "--daemonset-recommended-labels", "--disable-admission-plugins="+strings.Join(admission.ClusterOrder(), ","))
 	notStarted := func(t *testing.T, source daemonSetRef) {
 		source.awaitProblem("NotAuthorized", "adopt=true")
+		source.expectError(c.admin, source.imageCall("agent:latest"), http.StatusUnprocessableEntity, "pin the image")
 		// An unrelated write by a privileged user must not authorize the projection.
 		if warning := source.patch("{metadata: {labels: {a: b}}}").header.Get("Warning"); !strings.Contains(warning, "not projected") {
 			t.Errorf("warning = %q, want one that says the DaemonSet is not projected", warning)
