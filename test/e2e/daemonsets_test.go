@@ -148,7 +148,7 @@ func deleteAndOrphan(sh *shell) {
 
 // recreateAgent checks that a new Pinnace DaemonSet adopts an existing apps/v1 DaemonSet only when the user requests adoption.
 func recreateAgent(sh *shell) {
-	sh.retry(`kubectl apply -n demo -f testdata/agent.yaml 2>&1 | grep 'the native DaemonSet "agent" already exists'`)
+	sh.retry(`(! kubectl apply -n demo -f testdata/agent.yaml) 2>&1 | grep 'the native DaemonSet "agent" already exists'`)
 	sh.run(`kubectl annotate --local -f testdata/agent.yaml projection.pinnace.dev/adopt=true -o yaml | kubectl apply -n demo -f -`)
 	sh.eventually(`kubectl get`+agent+projectedReason, "Synced")
 }
