@@ -117,6 +117,10 @@ func (e *endpoint) Create(ctx context.Context, obj runtime.Object, validate rest
 	if err := c.revokeRelated(ctx, target, revocation.Spec.Reason); err != nil {
 		return nil, err
 	}
+	if target.searchErr != nil {
+		return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, but it has no record, and its renewals may still be valid; "+
+			"repeat the request: %v", target.status.SerialNumber, target.searchErr))
+	}
 	return created, err
 }
 

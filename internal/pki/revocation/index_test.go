@@ -82,6 +82,19 @@ func TestRevokingAKeyFailsWhileTheIndexIsStale(t *testing.T) {
 	})
 }
 
+func TestRevokingWithoutARecordFailsWhileTheIndexIsStale(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		unrecorded := r.issue(r.web, r.newKey(), "")
+		r.recordEtcd.locked(func() { r.recordEtcd.stalled = true })
+		r.issue(r.web, r.newKey(), webSigner) // the index misses this record
+		time.Sleep(time.Second)
+		for _, s := range []spec{specOf(unrecorded, ""), {SerialNumber: serialOf(unrecorded), Authority: "web"}} {
+			r.wantError(r.revoke(s), "its renewals may still be valid")
+		}
+		r.wantRevoked(true, unrecorded)
+	})
+}
+
 // A scan can take longer than etcd keeps a revision, so it must continue after a failure and rely on the watch for changes.
 func TestIndexScanContinuesAfterAFailure(t *testing.T) {
 	withReplica(t, func(r *replica) {

@@ -21,14 +21,14 @@ import (
 )
 
 // findRenewal returns a record that shares its origin with the target, or nil if revoking the target affects no self-renewal.
-func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.RevocationReason) *pkiv1alpha1.IssuedCertificate {
+func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.RevocationReason) (*pkiv1alpha1.IssuedCertificate, error) {
 	switch {
 	case reason == pkiv1alpha1.ReasonSuperseded:
-		return nil
+		return nil, nil
 	case t.record != nil && t.record.Spec.SelfRenewal != nil:
-		return t.record
+		return t.record, nil
 	case t.record != nil, c.Catalog.Own == nil, t.status.Authority == "", t.status.AdminKeyID != "":
-		return nil // it does not renew itself, which needs a standalone server, one of its CAs, and a record
+		return nil, nil // it does not renew itself, which needs a standalone server, one of its CAs, and a record
 	}
 	// The record may have been deleted or lost in a restore, while others refer to it or have the same key.
 	serial := t.status.SerialNumber
@@ -41,14 +41,14 @@ func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.Re
 	if err == nil {
 		records, err = c.Index.find(ctx, wanted...)
 	}
-	if err != nil { // this must not prevent the revocation
-		warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s has no record, and the search for its renewals failed; repeat the request: %v", serial, err))
+	if err != nil {
+		return nil, err
 	}
 	var sameNames string
 	for _, record := range records {
 		if r := record.Spec.SelfRenewal; slices.Contains([]string{r.Origin, r.Renews, record.Spec.SerialNumber}, serial) ||
 			bytes.Contains(record.Spec.Certificate, t.chain[0].RawSubjectPublicKeyInfo) {
-			return record
+			return record, nil
 		} else if record.State(c.Clock.Now()) == pkiv1alpha1.StateValid {
 			sameNames = record.Spec.SerialNumber
 		}
@@ -56,7 +56,7 @@ func (c Config) findRenewal(ctx context.Context, t target, reason pkiv1alpha1.Re
 	if sameNames != "" {
 		warning.AddWarning(ctx, "", fmt.Sprintf("certificate %s has no record; certificate %s has the same names and may still renew itself", serial, sameNames))
 	}
-	return nil
+	return nil, nil
 }
 
 // warnAboutValidRenewals names the certificates that outlast a superseded one in its series. The record may be nil.

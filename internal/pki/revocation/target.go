@@ -55,6 +55,8 @@ type target struct {
 	// signers lists every signer that may have issued the certificate. The user needs the revoke verb on each.
 	signers []string
 	status  pkiv1alpha1.CertificateRevocationStatus
+	// searchErr is why the renewals of a certificate without a record are unknown. It does not prevent the revocation.
+	searchErr error
 }
 
 // resolve finds the certificate that a validated spec refers to. It returns a *field.Error if the spec identifies none.
@@ -124,7 +126,9 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 		return invalid("no record has this serial number; give the certificate itself or, if you are sure of the number, name the authority that issued it")
 	}
 	t := c.unknownCertificate(authority, spec.SerialNumber)
-	t.addRenewals(c.findRenewal(ctx, t, spec.Reason))
+	renewal, searchErr := c.findRenewal(ctx, t, spec.Reason)
+	t.searchErr = searchErr
+	t.addRenewals(renewal)
 	return t, nil
 }
 
@@ -205,9 +209,10 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 			t.status.NotAfter = metav1.NewTime(last)
 		}
 	}
-	renewal := c.findRenewal(ctx, t, reason)
+	renewal, searchErr := c.findRenewal(ctx, t, reason)
+	t.searchErr = searchErr
 	// A compromised key and later renewals can be revoked even after the certificate has expired or its CA was removed.
-	reachesOthers := reason == pkiv1alpha1.ReasonKeyCompromise || renewal != nil
+	reachesOthers := reason == pkiv1alpha1.ReasonKeyCompromise || renewal != nil || searchErr != nil
 	if now.After(t.status.NotAfter.Time) && !reachesOthers {
 		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
 	}
