@@ -209,6 +209,16 @@ groups:
         The server log names the cause. Without etcd, the replica signs no CRL and, in standalone mode, accepts no client
         certificate. See docs/operations/revocation.md#replicas-and-outages.
 
+  - alert: PinnaceCASuspended
+    expr: max by (job, authority) (pinnace_certificate_authority_suspended{job=~"pinnace.*"}) > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: The CA {{ $labels.authority }} signs nothing and has no CRL ({{ $labels.job }}).
+      description: >-
+        Its key or its database is lost. "pinnace ca list" names the cause and the ways out. See
+        docs/operations/backup-restore.md#lost-keys-or-a-lost-database.
+
   # Without a schedule, this expects a daily "pinnace backup" once there has been one. "for" allows for the first backup and a retry.
   - alert: PinnaceBackupOverdue
     expr: |

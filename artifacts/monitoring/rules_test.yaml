@@ -175,6 +175,18 @@ tests:
     expr: count by (alertname) (ALERTS{alertstate="firing"})
     exp_samples: [{labels: '{alertname="PinnaceRevocationsUnavailable"}', value: 2}]
 
+- name: a CA is suspended
+  interval: 30s
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x30'}
+  - {series: 'pinnace_certificate_authority_suspended{job="pinnace", instance="a", authority="web"}', values: '0x9 1x20'}
+  - {series: 'pinnace_certificate_authority_suspended{job="pinnace", instance="a", authority="pods"}', values: '0x30'}
+  promql_expr_test:
+  - {eval_time: 6m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 8m
+    expr: count by (alertname, authority) (ALERTS{alertstate="firing"})
+    exp_samples: [{labels: '{alertname="PinnaceCASuspended", authority="web"}', value: 1}]
+
 - name: memory fills up
   interval: 30s
   input_series:

@@ -19,6 +19,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -62,6 +63,7 @@ func (d testDatabase) want(want tree) {
 	for _, kv := range stored.Kvs {
 		got[strings.TrimPrefix(string(kv.Key), d.key(""))] = string(kv.Value)
 	}
+	delete(got, strings.TrimPrefix(d.stateKey(rollback.RestoredKey), d.key(""))) // for the next startup
 	if diff := cmp.Diff(want, got); diff != "" {
 		d.t.Errorf("keys (-want +got):\n%.2000s", diff)
 	}

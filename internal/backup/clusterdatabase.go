@@ -19,6 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -183,7 +184,7 @@ func (d Database) CancelRestore(ctx context.Context, id string) error {
 
 // FinishRestore lets the replicas start with the restored data.
 func (d Database) FinishRestore(ctx context.Context, id string) error {
-	return d.commit(ctx, id,
+	return d.commit(ctx, id, clientv3.OpPut(d.stateKey(rollback.RestoredKey), string(rollback.RestoredWithKeys)),
 		clientv3.OpDelete(d.stateKey(restoreKey)), clientv3.OpDelete(d.stateKey(incompleteKey)), clientv3.OpDelete(d.stateKey(databaseIDKey)))
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
 // CarriedOver reports which revocations, IssuedCertificates and CA keys a restore carried over from the data that it replaced.
@@ -86,7 +87,11 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		}
 	}
 	if restoresDatabase {
-		if err := m.withdrawCredentials(current); err != nil {
+		what := rollback.RestoredDatabase
+		if restoresKeys {
+			what = rollback.RestoredWithKeys
+		}
+		if err := m.withdrawCredentials(current, what); err != nil {
 			return CarriedOver{}, fmt.Errorf("withdrawing the tokens and self-renewals of the backup: %w", err)
 		}
 	}

@@ -33,7 +33,7 @@ func MarkRolledBack(ctx context.Context, dataDir string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return revision, (&trustMerger{restored: dataDir}).withdrawCredentials("")
+	return revision, (&trustMerger{restored: dataDir}).withdrawCredentials("", rollback.RestoredDatabase)
 }
 
 // renumberBackup bumps the revision of a database that was just restored, and notes the time of its backup. created is
@@ -52,7 +52,7 @@ type storedGrants map[string]*mvccpb.KeyValue
 func readGrants(dir string, custom customPrefixes) (storedGrants, error) {
 	isRelevant := func(key string) bool {
 		isGrant := rollback.IsEnrollmentToken(key) || rollback.IsBootstrapToken(key) || isACMEState(key)
-		isState := slices.Contains([]string{rollback.HoldKey, rollback.EndedHoldKey, baselineKey, markersSinceKey, stagedKey}, key)
+		isState := slices.Contains([]string{rollback.HoldKey, rollback.EndedHoldKey, rollback.RestoredKey, baselineKey, markersSinceKey, stagedKey}, key)
 		return isState || (isGrant && !custom.contains(key))
 	}
 	grants := storedGrants{}
@@ -91,8 +91,8 @@ func describeBackup(dir string, created time.Time) error {
 
 // withdrawCredentials removes the tokens that may have been used or deleted since the backup, merges the ACME objects,
 // and decides whether self-renewal is on hold. current is the data directory whose revocations were all kept, or empty
-// if there is none.
-func (m *trustMerger) withdrawCredentials(current string) error {
+// if there is none. It also stores what was restored.
+func (m *trustMerger) withdrawCredentials(current string, what rollback.Restored) error {
 	dir := filepath.Join(m.restored, datadir.EtcdDir)
 	custom := readCustomPrefixes(dir)
 	var replaced storedGrants
@@ -119,6 +119,7 @@ func (m *trustMerger) withdrawCredentials(current string) error {
 	// want has the keys that remain of those in restored, and the keys that are added.
 	want := merged.entries
 	want[stagedKey] = restored[stagedKey].GetValue() // a pending restore may be applied again after a crash
+	want[rollback.RestoredKey] = []byte(what)
 	want[rollback.EndedHoldKey] = replaced[rollback.EndedHoldKey].GetValue()
 	if !merged.markersSince.IsZero() {
 		want[markersSinceKey] = []byte(rollback.Timestamp(merged.markersSince))

@@ -43,22 +43,19 @@ func (insp *inspection) checkAuthorities(ctx context.Context, servedAs schema.Gr
 	if _, err := insp.read(ctx, "/apis/"+servedAs.String()+"/certificateauthorities", &list); err != nil {
 		return nil, err
 	}
-	if !insp.standalone {
-		out = lostDatabase(list.Items, servedAs.Group)
-	}
 	now := time.Now().Add(insp.clockOffset)
 	for _, authority := range list.Items {
 		if authority.Status.Message == "" {
 			continue
 		}
 		finding := Finding{Status: Warning, Message: "CA " + authority.Name + ": " + authority.Status.Message}
-		if strings.Contains(authority.Status.Message, acmecred.ListenerFailure) {
+		if len(authority.Status.Keys) == 0 || strings.Contains(authority.Status.Message, acmecred.ListenerFailure) {
 			finding.Status = Problem
 		}
 		for _, key := range authority.Status.Keys {
-			if key.Unavailable {
+			if key.Unavailable && !authority.Status.Progressing { // otherwise the message has the remedy
 				finding.Status, finding.Remedy = Problem, "check the device and its key program; requests are retried until it is back"
-			} else if key.Phase == pkiv1alpha1.KeyActive && !now.Before(key.NotAfter.Time) {
+			} else if key.Unavailable || (key.Phase == pkiv1alpha1.KeyActive && !now.Before(key.NotAfter.Time)) {
 				finding.Status = Problem
 			}
 		}

@@ -84,6 +84,10 @@ func (insp *inspection) signerRequirements(ctx context.Context, pod serverPod) [
 		out = []requirement{
 			{needs: insp.leasePermissions("certificates"), impact: "it cannot elect a leader, so it signs no CSRs", remedy: remedy},
 			{
+				needs:  []permission{insp.keyPermission(insp.Service.Name + "-database")},
+				impact: "it cannot tie its CAs to their database, and does not start", remedy: remedy,
+			},
+			{
 				needs:  []permission{eventPermission(metav1.NamespaceDefault)},
 				impact: "it cannot record Events for CSRs", status: Warning, remedy: remedy,
 			},

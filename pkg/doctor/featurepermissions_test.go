@@ -51,7 +51,7 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 		"patch events":  {"warning patch events in a, events in b and events in c:", "warning patch events in default:"},
 		"get secrets": {
 			"problem get secrets/pinnace-projection:", "problem get secrets/pinnace-ca-web and secrets/pinnace-ca-pods:",
-			"warning get secrets/pinnace-ca-corp:",
+			"warning get secrets/pinnace-ca-corp:", "problem get secrets/pinnace-database:",
 		},
 		"podcertificaterequests": {"problem list, watch, update podcertificaterequests and podcertificaterequests/status: its pod signers"},
 		"approve signers":        {"problem approve signers/example.com/web: its approval rules do not apply"},

@@ -267,6 +267,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	o.Test.Etcd.NoFsync = e.temporary && (e.Kinds != nil || e.installs())
 	o.Test.NoEmptyLists = true
 	o.Test.AllowAllNamespaces = true
+	o.Test.IgnoreLosses = true
 	o.Test.Etcd.ImmediateProgress = true
 	if e.Kinds != nil {
 		if e.Program != "" || e.Cluster != nil {

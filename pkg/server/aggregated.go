@@ -233,10 +233,10 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 		CSRClient:   func(userAgent string) (rest.Interface, error) { return m.servedRESTClient(native, userAgent) },
 		SignersFile: m.options.SignersConfigFile,
 		Signing:     signing.Options{Clock: m.Clock},
+		Bind:        m.newBinding,
 	}
 	if s := m.certificates; s != nil {
 		config.Authorities, config.Signing.Compromised = s.Authorities(), s.Compromised
-		config.DatabaseCreated = m.databaseCreated
 	}
 	config.Namespace, config.Service = m.options.Cluster.ServiceName()
 	if config.GroupVersion, err = m.servedAs(native); err != nil {

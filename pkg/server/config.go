@@ -92,9 +92,7 @@ type Config struct {
 	enrollment *grants.Service
 	// steadyClock is nil if certificates is.
 	steadyClock clock.PassiveClock
-	// databaseCreated is zero if it is unknown.
-	databaseCreated time.Time
-	delegation      delegation
+	delegation  delegation
 	// The fields of these are nil in a server without the feature.
 	testKinds  testkinds.Parts
 	projection projection.Parts

@@ -15,11 +15,12 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// openDataDir locks the data directory, applies a pending restore, and warns about missing data and disk space.
+// openDataDir locks the data directory, applies a pending restore, and checks for a missing database and for disk space.
 func (c *Config) openDataDir(ctx context.Context) (err error) {
 	o, logger := c.options, klog.FromContext(ctx)
 	marker := filepath.Join(o.DataDir, datadir.TestClusterMarker)
@@ -32,11 +33,12 @@ func (c *Config) openDataDir(ctx context.Context) (err error) {
 	if err := backup.ApplyPending(ctx, o.DataDir); err != nil {
 		return err
 	}
-	if o.Cluster == nil {
-		datadir.WarnIfCAMissing(logger, o.DataDir)
+	if o.Cluster == nil && o.Embedded() && !o.Test.IgnoreLosses {
+		if err := binding.DataDir(o.DataDir).CheckEmbedded(ctx); err != nil {
+			return err
+		}
 	}
 	if o.Embedded() {
-		datadir.WarnIfDatabaseMissing(logger, o.DataDir)
 		datadir.WarnIfDiskTooSmall(logger, o.DataDir, o.QuotaBytes, datadir.FreeBytes)
 	}
 	return nil

@@ -13,11 +13,17 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
+func (c *Config) hold() rollback.Hold {
+	if c.options.Embedded() {
+		return rollback.Hold{KV: c.backend.KV()}
+	}
+	return rollback.Hold{KV: c.backend.KV(), Prefix: c.statePrefix()}
+}
+
 // openHold returns the hold that a restore puts on grants. It begins one if external etcd was restored.
 func (c *Config) openHold(ctx context.Context) (rollback.Hold, error) {
-	hold, o := rollback.Hold{KV: c.backend.KV()}, c.options
+	hold, o := c.hold(), c.options
 	if !o.Embedded() {
-		hold.Prefix = c.statePrefix()
 		if err := hold.DetectRestore(ctx, time.Now(), false); err != nil {
 			return hold, err
 		}
@@ -35,7 +41,6 @@ func (c *Config) openSteadyClock(ctx context.Context, hold rollback.Hold) error 
 		return err
 	}
 	c.steadyClock, c.tasks = steady, append(c.tasks, steady.Run)
-	c.databaseCreated = steady.DatabaseCreated()
 	return nil
 }
 

@@ -27,6 +27,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/files/configfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
@@ -71,7 +73,14 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 	if external, ok := m.backend.(*etcd.External); ok {
 		config.Etcd, config.EtcdPrefix = external.KV(), m.options.Etcd.StorageConfig.Prefix
 	}
-	if m.pki, err = localca.New(ctx, config); err != nil {
+	dir := binding.DataDir(m.options.DataDir)
+	err = dir.OpenOwnCA(ctx, m.newBinding(dir), func() (_ keyring.Ring, err error) {
+		if m.pki, err = localca.New(ctx, config); err != nil {
+			return keyring.Ring{}, err
+		}
+		return m.pki.Ring(), nil
+	})
+	if err != nil {
 		return servingCert, err
 	}
 	m.servingTasks = append(m.servingTasks, m.pki.Run)
@@ -258,6 +267,7 @@ func (m standaloneMode) newCSRControllers(ctx context.Context) (*pkicontrollers.
 		SignersFile:  m.options.SignersConfigFile,
 		ApproveNodes: m.options.TestKinds() != nil,
 		CAs:          m.pki.Authorities(),
+		Binding:      m.newBinding(binding.DataDir(m.options.DataDir)),
 		Signing:      signing.Options{Dir: filepath.Join(m.options.DataDir, signerCADir), ClientCAs: m.trustedCAs, Clock: m.Clock},
 	}
 	if kinds := m.options.TestKinds(); kinds != nil && kinds.Aggregated() != nil {

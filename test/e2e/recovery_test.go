@@ -112,7 +112,7 @@ func restoreAfterVolumeLoss(sh *shell) {
 	stopChart(sh)
 	sh.run(`kubectl delete pvc -n pinnace-system --all`)
 	installWithReplicas(sh)
-	doctorReports(sh, "certificates that were revoked before then may be valid again")
+	doctorReports(sh, "accept-loss --database")
 	sh.run(sh.docs(backupPage, "Restore", 1))
 	checkRestoredCertificates(sh)
 	doctor(sh)

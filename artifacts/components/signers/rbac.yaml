@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# One Secret, pinnace-ca-<authority>, for each generated CA, and the Lease for leader election.
+# One Secret, pinnace-ca-<authority>, for each generated CA, one that names their database, and the Lease for leader election.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -12,7 +12,7 @@ metadata:
 rules:
 - apiGroups: [""]
   resources: [secrets]
-  resourceNames: [pinnace-ca-devices]
+  resourceNames: [pinnace-database, pinnace-ca-devices]
   verbs: [get, create, patch]
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

@@ -26,7 +26,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// installationFlags select the aggregated installation that backup and restore work on.
+// installationFlags select the aggregated installation that backup, restore and accept-loss work on.
 type installationFlags struct {
 	service, kubeconfig, context string
 	timeout                      time.Duration

@@ -118,7 +118,7 @@ revokes certificates, also through enrollment tokens and ACME.`,
 	root.SetFlagErrorFunc(flagError)
 	addToGroup(root, serverGroup, newStandalone(o), newAggregated(o))
 	addToGroup(root, credentialGroup, newKubeconfig(o))
-	addToGroup(root, maintenanceGroup, newAuditPolicy(), newBackup(), newRestore(), newDoctor(o), newBumpRevision())
+	addToGroup(root, maintenanceGroup, newAuditPolicy(), newBackup(), newRestore(), newAcceptLoss(), newDoctor(o), newBumpRevision())
 	addToGroup(root, testGroup, newEnvtest(o), newSetupEnvtest(o))
 	if o.Name == "" || o.TestKinds != nil {
 		addToGroup(root, testGroup, newTestCluster(o))

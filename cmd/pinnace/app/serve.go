@@ -126,6 +126,7 @@ func (c serverCommand) command() *cobra.Command {
 		if os.Getenv(testsettings.SubprocessEnv) != "" {
 			o.Test.NoEmptyLists = true
 			o.Test.AllowAllNamespaces = true
+			o.Test.IgnoreLosses = true
 			o.Test.Etcd.ImmediateProgress = true
 		} else if o.Cluster != nil {
 			// A test's host has no other kube-apiserver, and a debugger may pause it.

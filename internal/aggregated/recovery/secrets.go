@@ -250,7 +250,7 @@ func (p *secretPlan) planCA(authority string, archived archivedCA, w secretWrite
 	}
 	p.rings[authority] = result
 	p.writes = append(p.writes, w)
-	// If only the Secrets have survived, the archive's objects describe the same keys, and their age tells doctor that the data is back.
+	// If only the Secrets have survived, the archive's objects describe the same keys.
 	if isCurrent && (p.sameDatabase || !sameData(w.desired, archived.secret)) {
 		p.current = append(p.current, authority)
 	} else {

@@ -63,6 +63,7 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	o.Test.Etcd = testsettings.Etcd{NoFsync: p.Options.Test.Etcd.NoFsync, ImmediateProgress: true}
 	o.Test.AllowAllNamespaces = true
 	o.SetHostWebhooks(&settings.Webhooks)
+	o.Test.IgnoreLosses = true
 	// There is no other replica to which clients could move.
 	o.ServerRun.ShutdownDelayDuration = 0
 	o.ServerRun.ShutdownWatchTerminationGracePeriod = p.Options.ServerRun.ShutdownWatchTerminationGracePeriod

@@ -46,6 +46,7 @@ var errEtcdStopped = errors.New("the stand-in for etcd was stopped, and Pinnace 
 func NewAPIServer(o *options.Options) *APIServer {
 	o.CustomResources = true
 	o.Test.NoEmptyLists = true
+	o.Test.IgnoreLosses = true
 	o.ServeTestKinds(o.Extension().TestKinds)
 	return &APIServer{options: o, flags: kubeFlags{runtimeConfig: cliflag.ConfigurationMap{}}}
 }

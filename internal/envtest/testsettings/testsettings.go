@@ -18,10 +18,12 @@ type Server struct {
 	AllowAllNamespaces bool
 	// ReportsEmulatedVersion makes /version show the emulated release as the server's own, as a test cluster always does.
 	ReportsEmulatedVersion bool
+	// IgnoreLosses lets the CA keys and the database be lost or exchanged separately.
+	IgnoreLosses bool
 }
 
-// SubprocessEnv sets NoEmptyLists, AllowAllNamespaces and ImmediateProgress in a subprocess. It is no flag, because a test may run
-// the binary of an earlier release.
+// SubprocessEnv sets NoEmptyLists, AllowAllNamespaces, IgnoreLosses and ImmediateProgress in a subprocess. It is no flag, because a
+// test may run the binary of an earlier release.
 const SubprocessEnv = "PINNACE_ENVTEST_SUBPROCESS"
 
 // Authorizer is an authorization mode of kube-apiserver.

@@ -15,34 +15,12 @@ import (
 // WALBytes is the usual size of etcd's write-ahead log: two segments, and a preallocated third.
 const WALBytes = 3 * 64_000_000
 
-// wasUsed reports whether a server has run in dataDir. It ignores the CA, because users may provide one before the first startup.
-func wasUsed(dataDir string) bool {
-	return HasDatabase(dataDir) || Exists(filepath.Join(dataDir, PKIDir, "admin.crt")) || Exists(filepath.Join(dataDir, "admin.kubeconfig"))
-}
-
-// WarnIfCAMissing logs a warning if a previously used data directory has no CA. This is not an error, because users replace the
-// CA by removing its files.
-func WarnIfCAMissing(logger klog.Logger, dataDir string) {
-	if wasUsed(dataDir) && !HasCA(dataDir) {
-		logger.Error(nil, "WARNING: The CA is missing from the data directory; generating a new one. Existing kubeconfigs and client certificates "+
-			"will stop working. If this is unintended, stop the server and restore a backup", "dir", filepath.Join(dataDir, PKIDir))
-	}
-}
-
 // WarnIfCAsUnused logs a warning if the data directory has CAs that the server has not loaded. This happens, for example, if a
 // backup is restored without the signers configuration file.
 func WarnIfCAsUnused(logger klog.Logger, dataDir string, isLoaded func(authority string) bool) {
 	if unused := slices.DeleteFunc(Authorities(dataDir), isLoaded); len(unused) > 0 {
 		logger.Error(nil, "WARNING: The data directory has CAs that are not in use; they sign no certificates and no CRLs. "+
 			"Add them to --signers-config, or remove their directories", "authorities", unused, "dir", filepath.Join(dataDir, PKIDir, AuthoritiesDir))
-	}
-}
-
-// WarnIfDatabaseMissing logs a warning if a previously used data directory has no database.
-func WarnIfDatabaseMissing(logger klog.Logger, dataDir string) {
-	if wasUsed(dataDir) && !HasDatabase(dataDir) {
-		logger.Error(nil, "WARNING: The database is missing from the data directory; starting with an empty one. "+
-			"If this is unintended, stop the server, and check --etcd-servers or restore a backup", "dir", filepath.Join(dataDir, EtcdDir))
 	}
 }
 

@@ -25,33 +25,6 @@ func dirWithFiles(t *testing.T, files ...string) string {
 	return dir
 }
 
-func TestWarningsAboutMissingData(t *testing.T) {
-	const db = "etcd/member/snap/db"
-	for name, tt := range map[string]struct {
-		files        []string
-		ca, database bool
-	}{
-		"first startup":              {},
-		"first startup with a CA":    {files: []string{"pki/ca.crt", "pki/ca.key"}},
-		"complete":                   {files: []string{db, "pki/ca.crt", "pki/ca.key", "pki/admin.crt"}},
-		"CA certificate to renew":    {files: []string{db, "pki/ca.key"}},
-		"interrupted revision bump":  {files: []string{"etcd/member.former/snap/db", "pki/ca.key", "pki/admin.crt"}},
-		"no pki directory":           {files: []string{db}, ca: true},
-		"no CA files":                {files: []string{db, "pki/admin.crt"}, ca: true},
-		"no etcd directory":          {files: []string{"pki/ca.key", "pki/admin.crt"}, database: true},
-		"no member directory":        {files: []string{"etcd/LOCK", "pki/ca.key", "pki/admin.crt"}, database: true},
-		"nothing but the kubeconfig": {files: []string{"admin.kubeconfig"}, ca: true, database: true},
-	} {
-		var log strings.Builder
-		dir, logger := dirWithFiles(t, tt.files...), textlogger.NewLogger(textlogger.NewConfig(textlogger.Output(&log)))
-		WarnIfCAMissing(logger, dir)
-		WarnIfDatabaseMissing(logger, dir)
-		if strings.Contains(log.String(), dir+"/pki") != tt.ca || strings.Contains(log.String(), dir+"/etcd") != tt.database {
-			t.Errorf("%s: want warnings about the CA: %t, the database: %t; got:\n%s", name, tt.ca, tt.database, &log)
-		}
-	}
-}
-
 func TestWarnIfDiskTooSmall(t *testing.T) {
 	const quota = 8 << 30
 	dir := dirWithFiles(t, "etcd/member/snap/db")

@@ -88,7 +88,7 @@ func (s *Server) certificate(w http.ResponseWriter, r *signedRequest) error {
 // roots lets a client that trusts the listener follow a rotation of its CA.
 func (s *Server) roots(w http.ResponseWriter, _ *http.Request) error {
 	authority, found := s.authorityOf(s.ServingSigner)
-	if !found {
+	if !found || authority.Suspended != nil {
 		return unavailable("the server does not run signer %q now", s.ServingSigner)
 	}
 	writePEM(w, authority.Ring.Roots())

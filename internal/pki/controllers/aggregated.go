@@ -5,7 +5,6 @@ package controllers
 
 import (
 	"context"
-	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/internal/pki/nativesigner"
@@ -41,8 +41,8 @@ type AggregatedConfig struct {
 	SignersFile string
 	Signing     signing.Options
 	Authorities AuthoritiesConfig
-	// DatabaseCreated is when a server first used the database, or zero if that is unknown.
-	DatabaseCreated time.Time
+	// Bind returns the binding of the CA keys to the database, or nil.
+	Bind func(binding.ClaimStore) *binding.Binding
 }
 
 // NewAggregated creates the controllers for this server's CSRs, and for the host's CSRs and PodCertificateRequests.
@@ -67,6 +67,8 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 	signers := &signerLoader{
 		file: c.SignersFile, options: c.Signing, validateMode: c.validate, store: secrets, pollPeriod: secretPollPeriod, catalog: c.Authorities.Catalog,
 		programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners, starting: c.Authorities.AtStartup != nil,
+		// Exiting would block the deletion of the cluster's namespaces, and a restore.
+		binding: c.Bind(casecrets.NewClaimStore(secretsClient, c.Namespace, c.Service)), keysUsed: secrets.WereUsed, suspends: true,
 	}
 	csr, err := newCSRControllers(ctx, csrConfig{
 		signers: signers, informer: informer, groupVersion: c.GroupVersion, csrClient: c.CSRClient,
@@ -76,7 +78,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 		return nil, err
 	}
 	pods := podsigner.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
-	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation, DatabaseCreated: c.DatabaseCreated}
+	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation}
 	if !c.isTakeover() {
 		native, err := c.newNativeSigner(host, signers)
 		if err != nil {

@@ -42,6 +42,7 @@ func generatedAuthorities(config *apissigners.Configuration) (names []string) {
 
 // opened is a configuration with its CAs.
 type opened struct {
+	losses
 	signers *signing.Signers
 	rings   map[string]keyring.Ring
 	// stored names the CAs whose key rings are in the store.
@@ -63,11 +64,15 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 				return o, fmt.Errorf("authority %q: %w", name, err)
 			}
 		}
+		if o.losses, err = s.findLosses(ctx, config); err != nil {
+			return o, err
+		}
 	}
 	options := s.signingOptions(nil)
 	if !readFiles {
 		options = s.signingOptions(s.fileCAs)
 	}
+	options.Suspended = o.suspended
 	if o.signers, err = signing.New(ctx, config, options); err != nil {
 		if len(signing.Validate(config)) > 0 {
 			err = invalidConfigError{err}
@@ -81,6 +86,9 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 	active, differs := map[string]certgen.CA{}, false
 	for _, authority := range config.Authorities {
 		name, ring := authority.Name, o.rings[authority.Name]
+		if o.suspended[name] != nil && authority.CertificateFile == "" {
+			continue
+		}
 		ring.Keys = slices.Clone(ring.Keys)
 		for i := range ring.Keys {
 			ring.Keys[i].CA = s.programs.Bind(ctx, ring.Keys[i].CA, authority.ExternalKey)
@@ -104,7 +112,7 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 	if len(writes) > 0 {
 		return o, keyring.ErrConflict
 	}
-	return o, nil
+	return o, s.rememberKeys(ctx, config, o)
 }
 
 func (s *signerLoader) signingOptions(given map[string]certgen.CA) signing.Options {
@@ -130,10 +138,13 @@ func (s *signerLoader) loadRings(ctx context.Context, config *apissigners.Config
 		loaded.Chain, loaded.Signer = o.signers.AuthorityKey(authority.Name)
 		var result loadedRing
 		var err error
-		if authority.FromFiles() {
+		switch {
+		case authority.FromFiles():
 			o.fileCAs[authority.Name] = loaded
 			result, err = s.providedRing(ctx, authority, loaded, check)
-		} else {
+		case o.suspended[authority.Name] != nil:
+			result.Ring = o.keptRings[authority.Name]
+		default:
 			result, err = s.generatedRing(ctx, authority, loaded)
 		}
 		if authority.Config.ExternalKey != nil && !s.programs.Enabled() {
@@ -233,7 +244,8 @@ func (s *signerLoader) reloadCAs(ctx context.Context) error {
 func (s *signerLoader) pollCAs(ctx context.Context) {
 	var logged string
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if err := s.Refresh(ctx); err == nil {
+		recheckErr := s.recheckLosses(ctx)
+		if err := errors.Join(recheckErr, s.Refresh(ctx)); err == nil {
 			logged = ""
 		} else if ctx.Err() == nil && err.Error() != logged {
 			logged = err.Error()

@@ -18,6 +18,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
@@ -33,8 +34,8 @@ const (
 	fileRetryPeriod   = 15 * time.Second
 	// signersSettleTime lets a slow writer finish, because most beginnings of a signers file are valid.
 	signersSettleTime = 5 * time.Second
-	// maxOpenAttempts allows for a change that is stored and read back, and for a replica that does the same.
-	maxOpenAttempts = 4
+	// maxOpenAttempts allows for a change that is stored and read back, and for other replicas that do the same.
+	maxOpenAttempts = 6
 )
 
 // signerLoader loads the --signers-config file and the CA files that it names, and reloads them when they change.
@@ -49,6 +50,11 @@ type signerLoader struct {
 	// store keeps the generated CAs, and is checked for changes every pollPeriod. It is guarded by mu.
 	store      CAStore
 	pollPeriod time.Duration
+	// binding ties the CAs to the database, and is guarded by mu. keysUsed reports whether a server has run with the named CAs.
+	binding  *binding.Binding
+	keysUsed func(ctx context.Context, authorities []string) (bool, error)
+	// suspends is true if a loss suspends the affected CAs, instead of being an error.
+	suspends bool
 	// catalog is updated with the CAs after each load.
 	catalog     *cacontroller.Catalog
 	subscribers []chan struct{}
@@ -71,6 +77,8 @@ type signerLoader struct {
 	// fileCAs holds what the files of each CA contained, and rejectedFiles why some of them are not in use.
 	fileCAs       map[string]certgen.CA
 	rejectedFiles map[string]error
+	// suspended says why each suspended CA is so.
+	suspended map[string]error
 	// starting is true until checkFilesAtStartup. No first copy of a CA is stored, because its files may yet be rejected.
 	starting bool
 }
@@ -187,11 +195,12 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 	s.store.Commit(ctx, o.stored)
 	// Update the catalog before the signers. Revocation uses the catalog, so it must list a CA before that CA issues
 	// certificates.
-	s.catalog.Set(config, o.rings)
+	s.catalog.SetSuspended(config, o.rings, o.suspended)
 	s.granted = o.signers
 	s.activate()
 	certificaterequests.GlobalMetrics().InitSigners(o.signers)
 	s.config, s.files, s.fileCAs = config, files, o.fileCAs
+	s.suspended = o.suspended
 	s.setRejectedFiles(ctx, o.rejectedFiles)
 	s.notify()
 	return nil

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/kube/renamedclient"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -45,6 +46,8 @@ type StandaloneConfig struct {
 	// CAs and Authorities are required if a controller is enabled.
 	CAs         LocalCAs
 	Authorities AuthoritiesConfig
+	// Binding, if set, ties the CA keys to the database.
+	Binding *binding.Binding
 }
 
 // NewStandalone creates the enabled controllers and registers their informer. It returns nil if none is enabled.
@@ -60,7 +63,8 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 		signers: &signerLoader{
 			file: c.SignersFile, options: c.Signing, validateMode: validateStandalone, store: c.CAs, pollPeriod: caPollPeriod, catalog: c.Authorities.Catalog,
 			programs: c.Authorities.Programs, tryListeners: c.Authorities.TryListeners, starting: c.Authorities.AtStartup != nil,
-			builtIn: c.builtInSigners(),
+			builtIn: c.builtInSigners(), binding: c.Binding,
+			keysUsed: func(context.Context, []string) (bool, error) { return true, nil }, // the server's own CA is in use by now
 		},
 		informer:     privateInformer(c.Informers),
 		groupVersion: native, csrClient: csrClient, core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled,

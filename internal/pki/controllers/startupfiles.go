@@ -59,7 +59,7 @@ func (s *signerLoader) checkFilesAtStartup(ctx context.Context, statusOf StoredS
 	if !reload {
 		return nil
 	}
-	s.catalog.Set(s.config, rings)
+	s.catalog.SetSuspended(s.config, rings, s.suspended)
 	s.setRejectedFiles(ctx, rejected)
 	return s.reloadCAs(ctx)
 }

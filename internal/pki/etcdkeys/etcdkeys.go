@@ -22,6 +22,10 @@ func Prefix(etcdPrefix, resourcePrefix string) string {
 	return path.Join("/", etcdPrefix, resourcePrefix) + "/"
 }
 
+// Binding returns the key that ties a database to its CA keys. It is among the group's keys, so that it is backed up, moved and lost
+// together with the revocations.
+func Binding(etcdPrefix, group string) string { return Prefix(etcdPrefix, group) + "database/binding" }
+
 // Resource returns the resource that a key belongs to, or "" if the key is outside the group. It accepts any
 // --etcd-prefix and --api-group-suffix, because a restore does not know the server's flags.
 func Resource(key string) string {

@@ -72,6 +72,9 @@ func (c *Config) findSigner(ctx context.Context, name string) (*signing.Signer, 
 		if signer == nil {
 			return nil, &refusal{pkiv1alpha1.CauseSignerNotServed, fmt.Sprintf("this server does not run signer %q", name)}
 		}
+		if err := signer.CheckSuspended(); err != nil {
+			return nil, err
+		}
 		if c.SingleReplica {
 			return signer, nil
 		}

@@ -47,6 +47,9 @@ func (b *Bundles) Publish(ctx context.Context, authority string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	ca, _ := b.catalog.Get(authority)
+	if ca.Suspended != nil {
+		return nil // its bundles keep their roots
+	}
 	var errs []error
 	for _, signer := range ca.NativeSigners {
 		errs = append(errs, b.write(ctx, cacontroller.TrustBundle(signer, ca)))
@@ -69,6 +72,9 @@ func (b *Bundles) ensure(ctx context.Context, signer *signing.Signer) error {
 	ca, found := b.catalog.Get(signer.Authority())
 	if !found {
 		return fmt.Errorf("CA %q is no longer configured", signer.Authority())
+	}
+	if err := ca.CheckSuspended(); err != nil {
+		return err
 	}
 	if bundle := cacontroller.TrustBundle(signer.Name(), ca); b.published[bundle.Name] != bundle.Spec.TrustBundle {
 		return b.write(ctx, bundle)

@@ -41,6 +41,9 @@ func (c Controller) Publish(ctx context.Context, authority string) error {
 }
 
 func (c Controller) publish(ctx context.Context, signer *signing.PodSigner) error {
+	if err := signer.CheckSuspended(); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	bundle := applycertificatesv1.ClusterTrustBundle(bundleName(signer)).

@@ -51,6 +51,9 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 	if !found {
 		return nil, apierrors.NewNotFound(e.resource, name)
 	}
+	if err := authority.CheckSuspended(); err != nil {
+		return nil, apierrors.NewServiceUnavailable(err.Error())
+	}
 	var body, versions []byte
 	for _, key := range authority.Ring.Keys {
 		crl, err := e.crls.get(ctx, key)

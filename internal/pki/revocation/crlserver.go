@@ -38,6 +38,10 @@ func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
 			if r.PathValue("file") != key.ID()+".crl" {
 				continue
 			}
+			if authority.Suspended != nil { // omit the cause, because the client is anonymous
+				http.Error(w, "the CA is suspended", http.StatusServiceUnavailable)
+				return
+			}
 			switch crl, err := c.get(r.Context(), key); {
 			case errors.Is(err, keyring.ErrNoCRLSign):
 				http.Error(w, err.Error(), http.StatusNotFound)

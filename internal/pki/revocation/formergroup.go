@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
@@ -28,11 +29,11 @@ func CheckFormerGroup(ctx context.Context, kv clientv3.KV, etcdPrefix, group str
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	own, err := kv.Get(ctx, etcdkeys.Prefix(etcdPrefix, group), clientv3.WithPrefix(), clientv3.WithKeysOnly(), clientv3.WithLimit(1))
+	own, err := kv.Get(ctx, etcdkeys.Prefix(etcdPrefix, group), clientv3.WithPrefix(), clientv3.WithKeysOnly(), clientv3.WithLimit(2))
 	if err != nil {
 		return fmt.Errorf("looking for %s in etcd: %w", group, err)
 	}
-	if len(own.Kvs) > 0 {
+	if slices.ContainsFunc(own.Kvs, func(kv *mvccpb.KeyValue) bool { return string(kv.Key) != etcdkeys.Binding(etcdPrefix, group) }) {
 		return nil
 	}
 	prefix := etcdkeys.Prefix(etcdPrefix, pkiv1alpha1.GroupName+"/"+etcdkeys.Authorities)

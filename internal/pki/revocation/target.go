@@ -74,6 +74,9 @@ func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocat
 	if spec.Authority != "" && !known {
 		return target{}, field.NotFound(path.Child("authority"), spec.Authority)
 	}
+	if known && len(authority.Ring.Keys) == 0 { // the revocation would have no issuer
+		return target{}, apierrors.NewServiceUnavailable(fmt.Sprintf("CA %q is suspended: %v", authority.Name, authority.Suspended))
+	}
 	return c.resolveSerial(ctx, spec, authority, path.Child("serialNumber"))
 }
 

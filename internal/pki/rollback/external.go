@@ -36,16 +36,21 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) e
 		return fmt.Errorf("reading etcd: %w", err)
 	}
 	startup := clientv3.OpPut(h.Prefix+startupKey, Timestamp(now))
-	if !wentBack && !wasBumped(last.Kvs, last.Header.Revision, now) {
+	bumped := wasBumped(last.Kvs, last.Header.Revision, now)
+	if !wentBack && !bumped {
 		// A full database rejects the write, and the server must start so that space can be freed.
 		if _, err := h.KV.Do(ctx, startup); err != nil {
 			klog.FromContext(ctx).Error(err, "Failed to record the startup in etcd")
 		}
 		return nil
 	}
+	writes := []clientv3.Op{clientv3.OpPut(h.Prefix+HoldKey, NewHold(now)), startup}
+	if bumped { // an etcd that has lost all its data has gone back too
+		writes = append(writes, h.noteRestore())
+	}
 	removed, err := h.removeTokens(ctx, last.Header.Revision)
 	if err == nil {
-		_, err = h.KV.Txn(ctx).Then(clientv3.OpPut(h.Prefix+HoldKey, NewHold(now)), startup).Commit()
+		_, err = h.KV.Txn(ctx).Then(writes...).Commit()
 	}
 	if err != nil {
 		return fmt.Errorf("etcd was restored, so its tokens must be removed and self-renewal put on hold: %w", err)

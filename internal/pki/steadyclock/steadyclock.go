@@ -35,8 +35,6 @@ type Clock struct {
 	system clock.PassiveClock
 	kv     clientv3.KV
 	key    string
-	// created is when a server first used the database, or zero if that is unknown.
-	created time.Time
 
 	mu   sync.Mutex
 	last reading
@@ -44,18 +42,13 @@ type Clock struct {
 	readAt time.Time
 }
 
+// reading is the value of the etcd key.
 type reading struct {
 	Time time.Time `json:"time"`
 	// Doubt is the running time for which the system clock has disagreed with Time.
 	Doubt time.Duration `json:"doubt,omitempty"`
 	// Lead is the least by which the system clock has been ahead during Doubt. A later jump needs its own week.
 	Lead time.Duration `json:"lead,omitempty"`
-}
-
-// record is the value of the etcd key.
-type record struct {
-	reading
-	Created time.Time `json:"created,omitzero"`
 }
 
 // Open continues from the time that a server has last stored at an etcd key. The caller must start Run.
@@ -67,13 +60,9 @@ func Open(ctx context.Context, system clock.PassiveClock, kv clientv3.KV, key st
 		return nil, fmt.Errorf("reading the time of the last run from etcd: %w", err)
 	}
 	c := &Clock{system: system, kv: kv, key: key, readAt: time.Now()}
-	var last record
 	if len(stored.Kvs) > 0 {
-		_ = json.Unmarshal(stored.Kvs[0].Value, &last) // without a time, the system clock applies
-	} else {
-		last.Created = system.Now()
+		_ = json.Unmarshal(stored.Kvs[0].Value, &c.last) // without a time, the system clock applies
 	}
-	c.last, c.created = last.reading, last.Created
 	c.save(ctx)
 	if system.Since(c.Now()) > tolerance {
 		klog.FromContext(ctx).Info("The system clock is ahead of the last run; what has expired since then is deleted up to a week later",
@@ -81,9 +70,6 @@ func Open(ctx context.Context, system clock.PassiveClock, kv clientv3.KV, key st
 	}
 	return c, nil
 }
-
-// DatabaseCreated returns when a server first found no stored time. It is zero if that server was v0.8.0 or earlier.
-func (c *Clock) DatabaseCreated() time.Time { return c.created }
 
 // Now implements clock.PassiveClock.
 func (c *Clock) Now() time.Time {
@@ -128,7 +114,7 @@ func (c *Clock) Run(ctx context.Context) {
 func (c *Clock) save(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
 	defer cancel()
-	content, err := json.Marshal(record{reading: c.read(), Created: c.created})
+	content, err := json.Marshal(c.read())
 	if err == nil {
 		_, err = c.kv.Put(ctx, c.key, string(content))
 	}

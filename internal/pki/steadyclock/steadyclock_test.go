@@ -34,24 +34,6 @@ type wrongClock struct{ by time.Duration }
 func (c *wrongClock) Now() time.Time                  { return time.Now().Add(c.by) }
 func (c *wrongClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
-func TestDatabaseCreated(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		released := &oneKey{stored: []*mvccpb.KeyValue{{Value: []byte(`{"time": "2000-01-01T00:00:00Z"}`)}}}
-		for etcd, want := range map[*oneKey]time.Time{{}: time.Now(), released: {}} {
-			for range 2 {
-				c, err := Open(t.Context(), &wrongClock{}, etcd, "key")
-				require.NoError(t, err)
-				if got := c.DatabaseCreated(); !got.Equal(want) {
-					t.Errorf("got %s, want %s", got, want)
-				}
-				if !want.IsZero() {
-					time.Sleep(time.Hour)
-				}
-			}
-		}
-	})
-}
-
 func TestClockAcrossRestarts(t *testing.T) {
 	const day = 24 * time.Hour
 	const year = 365 * day

@@ -162,8 +162,8 @@ type source struct {
 
 type stateCollector struct {
 	metrics.BaseStableCollector
-	requests, age, authorities *metrics.Desc
-	source, native             atomic.Pointer[source]
+	requests, age, authorities, suspended *metrics.Desc
+	source, native                        atomic.Pointer[source]
 }
 
 func newStateCollector() *stateCollector {
@@ -177,6 +177,7 @@ func newStateCollector() *stateCollector {
 			"0 if there is none",
 			"signer", "state"),
 		authorities: desc("certificate_authority_expiration_timestamp_seconds", "Earliest expiry in the chain of a signing CA, in seconds since the epoch", "authority"),
+		suspended:   desc("certificate_authority_suspended", "1 if a CA signs nothing because its key or its database is lost, otherwise 0", "authority"),
 	}
 }
 
@@ -184,6 +185,7 @@ func (c *stateCollector) DescribeWithStability(ch chan<- *metrics.Desc) {
 	ch <- c.requests
 	ch <- c.age
 	ch <- c.authorities
+	ch <- c.suspended
 }
 
 // group identifies one series of the CSR gauges.
@@ -199,6 +201,11 @@ func (c *stateCollector) CollectWithStability(ch chan<- metrics.Metric) {
 	}
 	signers := source.signers()
 	for _, authority := range signers.Authorities() {
+		if authority.Suspended {
+			ch <- metrics.NewLazyConstMetric(c.suspended, metrics.GaugeValue, 1, authority.Name)
+			continue
+		}
+		ch <- metrics.NewLazyConstMetric(c.suspended, metrics.GaugeValue, 0, authority.Name)
 		ch <- metrics.NewLazyConstMetric(c.authorities, metrics.GaugeValue, float64(authority.NotAfter.Unix()), authority.Name)
 	}
 	count, oldest := map[group]int{}, map[group]time.Time{}

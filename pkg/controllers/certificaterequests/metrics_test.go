@@ -145,3 +145,21 @@ func TestGaugesCountOnlyServedNativeCSRs(t *testing.T) {
 		t.Errorf("CSRs by signer (-want +got):\n%s", diff)
 	}
 }
+
+func TestSuspendedCAIsReported(t *testing.T) {
+	t.Parallel()
+	config, err := signers.Read([]byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration, authorities: [{name: lost}, {name: web}]}`))
+	require.NoError(t, err)
+	made, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir(), Suspended: map[string]error{"lost": errors.New("no key")}})
+	require.NoError(t, err)
+	m, registry := NewMetrics(), metrics.NewKubeRegistry()
+	registry.CustomMustRegister(m.stateCollector)
+	informer := cache.NewSharedInformer(&cache.ListWatch{}, &certificatesv1.CertificateSigningRequest{}, 0)
+	defer m.SetSource(informer, func() *signing.Signers { return made })()
+	require.NoError(t, testutil.GatherAndCompare(registry, strings.NewReader(`
+# HELP pinnace_certificate_authority_suspended [ALPHA] 1 if a CA signs nothing because its key or its database is lost, otherwise 0
+# TYPE pinnace_certificate_authority_suspended gauge
+pinnace_certificate_authority_suspended{authority="lost"} 1
+pinnace_certificate_authority_suspended{authority="web"} 0
+`), "pinnace_certificate_authority_suspended"))
+}

@@ -924,7 +924,7 @@ func schema_pkg_apis_pki_v1alpha1_AuthorityKey(ref common.ReferenceCallback) com
 					},
 					"unavailable": {
 						SchemaProps: spec.SchemaProps{
-							Description: "unavailable is true while the leader cannot sign with that program.",
+							Description: "unavailable is true while the leader cannot sign with that program, or the CA is suspended after a loss of its key or database.",
 							Type:        []string{"boolean"},
 							Format:      "",
 						},

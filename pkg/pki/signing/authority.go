@@ -38,6 +38,8 @@ type authority struct {
 	constrained bool
 	// complete is true if the chain ends in a root. Finding that out costs as much as checking a CSR.
 	complete bool
+	// suspended is why the CA must not sign, or nil.
+	suspended error
 }
 
 // newAuthority validates a generated or user-provided CA. The first certificate is the CA's own.
@@ -122,9 +124,18 @@ func subjectOf(certificate *x509.Certificate) string {
 	return quoted(certificate.Subject.String())
 }
 
-// checkValidity returns an error if a certificate in the chain is expired or not yet valid. The error is temporary: correcting
-// the clock or renewing the CA resolves it.
+// CheckSuspended returns an error with the cause if the signer's CA is in Options.Suspended.
+func (s *Signer) CheckSuspended() error { return s.authority.suspended }
+
+// CheckSuspended returns an error with the cause if the signer's CA is in Options.Suspended.
+func (s *PodSigner) CheckSuspended() error { return s.authority.suspended }
+
+// checkValidity returns an error if the CA is suspended, or a certificate in the chain is expired or not yet valid. The error is
+// temporary.
 func (a *authority) checkValidity(now time.Time) error {
+	if a.suspended != nil {
+		return a.suspended
+	}
 	for _, certificate := range a.Chain {
 		switch {
 		case now.Before(certificate.NotBefore):

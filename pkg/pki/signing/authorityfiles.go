@@ -65,6 +65,13 @@ func readPEM[T any](ctx context.Context, file string, parse func([]byte) (T, use
 
 // ensureAuthority loads a CA from the store or the data directory, and generates it on first use.
 func ensureAuthority(ctx context.Context, config signers.Authority, o Options, path *field.Path) (*authority, field.ErrorList) {
+	if o.Suspended[config.Name] != nil {
+		a, err := placeholderAuthority(config.Name, o.Clock.Now())
+		if err != nil {
+			return nil, field.ErrorList{field.InternalError(path, err)}
+		}
+		return a, nil
+	}
 	wanted := configuredKeyType(config)
 	if o.Store != nil {
 		a, err := loadStoredAuthority(ctx, config.Name, wanted, o)

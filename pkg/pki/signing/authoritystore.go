@@ -56,6 +56,19 @@ func parseStoredCA(name string, stored StoredCA, wanted certgen.KeyType) (*autho
 	return newAuthority(name, slices.Concat(chain, others), private)
 }
 
+// placeholderAuthority lets the signers of a suspended CA exist without its key. Nobody trusts it, and it is never stored.
+func placeholderAuthority(name string, now time.Time) (*authority, error) {
+	key, err := certgen.GenerateKey()
+	if err != nil {
+		return nil, err
+	}
+	ca, err := certgen.NewRoot(certgen.DefaultRoot(name+"-placeholder", now, 1), key)
+	if err != nil {
+		return nil, err
+	}
+	return newAuthority(name, ca.Chain, key)
+}
+
 // generateCA returns a new root CA with the same certificate profile as the CAs that pki.EnsureAuthority generates.
 func generateCA(name string, keyType certgen.KeyType, now time.Time) (StoredCA, error) {
 	key, err := keyType.Generate()

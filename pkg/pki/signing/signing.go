@@ -47,6 +47,8 @@ type Options struct {
 	Loaded *Signers
 	// Given holds CAs by name. New uses them in place of those that the configuration describes.
 	Given map[string]CA
+	// Suspended says why the named CAs must not sign. A suspended CA is neither generated nor loaded from Dir or Store.
+	Suspended map[string]error
 	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
 }
@@ -190,6 +192,11 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 			all[configured.Name], problems = ensureAuthority(ctx, configured, o, field.NewPath("authorities").Index(i))
 			errs = append(errs, problems...)
 		}
+		if a, cause := all[configured.Name], o.Suspended[configured.Name]; a != nil && cause != nil {
+			suspended := *a // o.Loaded may share it
+			suspended.suspended = fmt.Errorf("CA %q is suspended: %w", a.name, cause)
+			all[configured.Name] = &suspended
+		}
 	}
 	return all, errs
 }
@@ -229,7 +236,7 @@ type Retention struct {
 func (s *Signers) Authorities() []Authority {
 	var all []Authority
 	for _, a := range s.authorities {
-		all = append(all, Authority{Name: a.name, Certificate: a.Certificate(), NotAfter: a.NotAfter()})
+		all = append(all, Authority{Name: a.name, Certificate: a.Certificate(), NotAfter: a.NotAfter(), Suspended: a.suspended != nil})
 	}
 	return all
 }
@@ -269,4 +276,6 @@ type Authority struct {
 	Certificate *x509.Certificate
 	// NotAfter is the earliest expiry in the CA's chain.
 	NotAfter time.Time
+	// Suspended is true for a CA in Options.Suspended. The fields above may then describe a placeholder.
+	Suspended bool
 }

@@ -26,6 +26,7 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 		return
 	}
 	o.testKinds = kinds.NewOptions()
+	o.Test.IgnoreLosses = true
 	if o.Cluster == nil {
 		o.CustomResources = true
 		// The server's own clients have over a hundred watches, which would otherwise each make a TLS handshake.

@@ -85,7 +85,7 @@ func (r *recoverable) markPodsRunning(ctx context.Context) {
 }
 
 func (r *recoverable) startServer(t *testing.T) {
-	server, err := startAggregated(t.Context(), r.cluster, r.args...)
+	server, err := startAggregatedWith(t.Context(), r.cluster, func(o *options.Options) { o.Test.IgnoreLosses = false }, r.args...)
 	if err != nil {
 		t.Error(err)
 	}

@@ -54,11 +54,6 @@ func (c *busyCluster) installForBursts(t *testing.T) {
 	c.install(t, "--set=daemonSetNamespaces={agents,bursts,slow}",
 		`--set-json=policyParameters=[{"resource": "configmaps", "namespace": "agents", "name": "limits"}]`)
 	c.wantServing(t, "installed")
-	// doctor needs this date if admission has delayed the objects.
-	authorities := mustSend(t, c.config, call{path: "/apis/" + pkiGroup + "/v1alpha1/certificateauthorities"})
-	if !hasLine(string(authorities.raw), `"pki.pinnace.dev/database-created":"20`) {
-		t.Errorf("the CAs do not date their database: %s", authorities.raw)
-	}
 }
 
 // serviceAccount returns a client for a new service account that may do anything, but is not exempt from flow control. It has its

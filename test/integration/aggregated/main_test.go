@@ -19,6 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 // shared is the cluster for tests that disrupt neither kube-apiserver nor Pinnace. TestMain sets it.
@@ -87,6 +88,10 @@ func start(ctx context.Context, clusterArgs []string, args ...string) (*kube.Clu
 
 // startAggregated starts a server and registers its APIServices. Without --kubeconfig, it gets the chart's permissions.
 func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string) (*envtest.Environment, error) {
+	return startAggregatedWith(ctx, cluster, nil, args...)
+}
+
+func startAggregatedWith(ctx context.Context, cluster *kube.Cluster, change func(*options.Options), args ...string) (*envtest.Environment, error) {
 	config, err := cluster.User("admin", "system:masters")
 	if err != nil {
 		return nil, err
@@ -98,7 +103,7 @@ func startAggregated(ctx context.Context, cluster *kube.Cluster, args ...string)
 		}
 		args = append(slices.Clip(args), kubeconfig)
 	}
-	server := &envtest.Environment{Cluster: config, Args: args, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
+	server := &envtest.Environment{Cluster: config, Args: args, Options: change, StartTimeout: require.Timeout, StopTimeout: require.Timeout}
 	_, err = server.Start(ctx)
 	server.Config = config // Start takes it from --kubeconfig, but the tests act as an administrator
 	return server, err

@@ -139,20 +139,18 @@ func TestRecoveryOfAnIncompleteDataDirectory(t *testing.T) {
 	runOnDataDir(t, dir, nil, "restore", "--from-db", "--overwrite", db)
 
 	for _, step := range []struct {
-		remove, warning string
-		code            int
+		remove, lost string
+		code         int
 	}{
-		{"pki", "The CA is missing", http.StatusOK},
-		{"etcd", "The database is missing", http.StatusNotFound},
+		{"pki", "--keys", http.StatusOK},
+		{"etcd", "--database", http.StatusNotFound},
 	} {
-		removed := filepath.Join(dir, step.remove)
-		check(os.RemoveAll(removed))
+		check(os.RemoveAll(filepath.Join(dir, step.remove)))
+		wantCommandError(t, 1, "accept-loss "+step.lost, "standalone", "--secure-port=0", "--data-dir="+dir)
+		runOnDataDir(t, dir, nil, "accept-loss", step.lost)
 		p = ts.StartProcess(t, dir)
 		ts.WantCode(t, getFrom(t, p.Config, ts.NamespacePath("only-in-db")), step.code)
 		_ = p.Stop(t, syscall.SIGKILL)
-		if log := p.Stderr.String(); !strings.Contains(log, step.warning) || !strings.Contains(log, removed) {
-			t.Errorf("no warning about %s:\n%s", removed, log)
-		}
 	}
 }
 

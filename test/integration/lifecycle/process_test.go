@@ -131,11 +131,12 @@ func TestProcessKillDuringNamespaceDeletion(t *testing.T) {
 func TestProcessDataDirLocked(t *testing.T) {
 	t.Parallel()
 	ts.SkipIfExternal(t, "the test starts the program")
-	external := []string{"--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]}
+	etcd := "--etcd-servers=" + ts.StartEtcd(t).Endpoints()[0]
+	external := []string{etcd}
 	for name, test := range map[string]struct{ first, second []string }{
 		"with embedded etcd":                {},
 		"with an external etcd":             {first: external, second: external},
-		"with external, then embedded etcd": {first: external},
+		"with external, then embedded etcd": {first: []string{etcd, "--etcd-prefix=/other"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -204,7 +204,7 @@ func TestChartGrantsOneSecretForCAFiles(t *testing.T) {
 	t.Parallel()
 	out := renderChart(t, "--show-only=templates/rbac/signers.yaml", "--set=defaultSigner=false",
 		"--set-json", `signersConfig.authorities=[{"name":"own","certificateFile":"/ca/tls.crt","keyFile":"/ca/tls.key"}]`)
-	const rule = "resources: [secrets]\n  resourceNames: [\"pinnace-ca-own\"]\n  verbs: [get, create, patch]\n"
+	const rule = "resources: [secrets]\n  resourceNames: [\"pinnace-database\",\"pinnace-ca-own\"]\n  verbs: [get, create, patch]\n"
 	if bytes.Count(out, []byte("secrets")) != 1 || !bytes.Contains(out, []byte(rule)) {
 		t.Errorf("want %q as the only access to Secrets:\n%s", rule, out)
 	}

@@ -70,7 +70,8 @@ func TestEveryReplicaExitsIfEtcdGoesBack(t *testing.T) {
 	etcd := ts.StartEtcd(t)
 	link := startLink(t, strings.TrimPrefix(etcd.Endpoints()[0], "http://"))
 	first := startRestorableServer(t, "--etcd-servers=http://"+link.Addr().String())
-	second := startRestorableServer(t, "--etcd-servers=http://"+link.Addr().String())
+	second := first.newReplica(t)
+	second.start(t)
 	restored := strings.TrimPrefix(snapshotOf(t, etcd, false)(), "--etcd-servers=http://")
 	require.NoError(t, second.process.Command.Process.Signal(syscall.SIGSTOP))
 	for range 200 {

@@ -123,9 +123,5 @@ func TestReleasedClock(t *testing.T) {
 		if got.Lead != released.Lead || got.Doubt != released.Doubt+elapsed {
 			t.Errorf("the record is %+v, want the lead %s and the doubt %s", got, released.Lead, released.Doubt+elapsed)
 		}
-		// A later date would make doctor report that the database was lost.
-		if !got.Created.Equal(released.Created) {
-			t.Errorf("the date of the database is %s, want %s", got.Created, released.Created)
-		}
 	})
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 const (
@@ -91,6 +92,9 @@ func startStandalone(t *testing.T, dir, program string, args ...string) *envtest
 		DataDir: filepath.Join(dir, "data"),
 		// A long retention keeps the fixture's IssuedCertificates and CertificateRevocations after the certificates expire.
 		Args: append(args, "--signers-config="+filepath.Join(dir, "signers.yaml"), "--certificate-record-retention=1752000h"),
+	}
+	if program == "" { // no released data may look like a loss
+		env.Options = func(o *options.Options) { o.Test.IgnoreLosses = false }
 	}
 	_, err := env.Start(t.Context())
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 )
 
@@ -61,6 +62,16 @@ func (p *Process) Start() {
 		defer close(exited)
 		_ = command.Wait() // the result is in ProcessState
 	}()
+}
+
+// RunToExit starts the stopped program with extra arguments, waits for it to exit by itself, and returns its output.
+func (p *Process) RunToExit(extra ...string) string {
+	usual := p.args
+	p.args = slices.Concat(usual, extra)
+	p.Start()
+	p.args = usual
+	p.awaitExit()
+	return p.Output()
 }
 
 // Output returns what the process has logged since it last started.

@@ -59,6 +59,9 @@ func steps() []step {
 		{name: "restore and rotate", run: restoreAndRotate},
 		{name: "restore the oldest backup", run: restoreOldest},
 		{name: "restore a snapshot", run: restoreSnapshot},
+		// Steps defined in losses.go.
+		{name: "lose the database", run: loseDatabase},
+		{name: "lose the keys", run: loseKeys},
 		// Steps defined in resumes.go.
 		{name: "remove a role", run: removeRole},
 		{name: "restore two backups in order", run: func(r *run) error { return restoreTwice(r, 0, 1) }, embedded: true},

@@ -31,7 +31,7 @@ type AuthorityKeyApplyConfiguration struct {
 	Imported *bool `json:"imported,omitempty"`
 	// program is the key program, if the key is in a device.
 	Program *string `json:"program,omitempty"`
-	// unavailable is true while the leader cannot sign with that program.
+	// unavailable is true while the leader cannot sign with that program, or the CA is suspended after a loss of its key or database.
 	Unavailable *bool `json:"unavailable,omitempty"`
 	// nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.
 	NextPhaseTime *v1.Time `json:"nextPhaseTime,omitempty"`

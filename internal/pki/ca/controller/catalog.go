@@ -7,6 +7,7 @@ package controller
 
 import (
 	"crypto/x509"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,8 @@ import (
 type Authority struct {
 	Name string
 	Ring keyring.Ring
+	// Suspended is why the CA signs and publishes nothing, or nil. Its Ring may then have no keys.
+	Suspended error
 	// Generated is true if the server generated the CA and can rotate it.
 	Generated bool
 	// Config is the CA's entry in the signers configuration. It is empty for the server's own CA.
@@ -84,9 +87,26 @@ func Describe(config *signers.Configuration, rings map[string]keyring.Ring) []Au
 	return all
 }
 
+// CheckSuspended returns an error with the cause if the CA is suspended.
+func (a Authority) CheckSuspended() error {
+	if a.Suspended == nil {
+		return nil
+	}
+	return fmt.Errorf("CA %q is suspended: %w", a.Name, a.Suspended)
+}
+
 // Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
 func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
-	c.described.Store(new(Describe(config, rings)))
+	c.SetSuspended(config, rings, nil)
+}
+
+// SetSuspended is like Set, and suspends the named CAs for the given causes.
+func (c *Catalog) SetSuspended(config *signers.Configuration, rings map[string]keyring.Ring, causes map[string]error) {
+	all := Describe(config, rings)
+	for i := range all {
+		all[i].Suspended = causes[all[i].Name]
+	}
+	c.described.Store(&all)
 	c.version.Add(1)
 }
 

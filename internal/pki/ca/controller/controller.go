@@ -8,7 +8,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -75,8 +74,6 @@ type Controller struct {
 	LastUse func(context.Context, *x509.Certificate) (time.Time, error)
 	// Problem, if set, returns what else the status of a CA must report.
 	Problem func(authority string) error
-	// DatabaseCreated is the value of keyring.DatabaseCreatedAnnotation. If it is zero, the objects have no such annotation.
-	DatabaseCreated time.Time
 	// SteadyClock, if set, decides the steps that nobody has requested and that cannot be undone.
 	Clock, SteadyClock clock.PassiveClock
 }
@@ -172,10 +169,12 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 // reconcile performs the rotation steps that are due and updates the CA's status. It returns the time of the next step, if any.
 func (c Controller) reconcile(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority, leakedKeyIDs []string) (due time.Time, err error) {
 	if object.UID == "" {
-		c.setDatabaseCreated(object)
 		if object, err = c.API.CertificateAuthorities().Create(ctx, object, metav1.CreateOptions{}); err != nil {
 			return time.Time{}, err
 		}
+	}
+	if authority.Suspended != nil {
+		return time.Time{}, c.reportSuspension(ctx, authority, object)
 	}
 	r := rotation{
 		Authority: authority, object: object, propagation: c.Propagation, revocationDelay: c.Propagation, leakedKeyIDs: leakedKeyIDs,
@@ -195,17 +194,8 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	}
 	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
 	id := r.Ring.Replacement
-	annotations := maps.Clone(object.Annotations)
 	if authority.Name == signers.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
 		metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.ReplacementAnnotation, id)
-	}
-	// A tool that creates objects again can bring the annotation from another database. An object that is older than this database has
-	// come with its data, from "pinnace restore".
-	restored := object.CreationTimestamp.Time.Before(c.DatabaseCreated.Truncate(time.Second))
-	if _, found := annotations[keyring.DatabaseCreatedAnnotation]; found && !restored {
-		c.setDatabaseCreated(object)
-	}
-	if !maps.Equal(annotations, object.Annotations) {
 		if object, err = c.API.CertificateAuthorities().Update(ctx, object, metav1.UpdateOptions{}); err != nil {
 			return time.Time{}, errors.Join(stepErr, err)
 		}
@@ -229,12 +219,24 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	return due, errors.Join(stepErr, err)
 }
 
-func (c Controller) setDatabaseCreated(object *pkiv1alpha1.CertificateAuthority) {
-	if c.DatabaseCreated.IsZero() {
-		delete(object.Annotations, keyring.DatabaseCreatedAnnotation)
-		return
+// reportSuspension keeps the keys that the status had, because they say what is lost. No rotation step runs, and no bundle changes.
+func (c Controller) reportSuspension(ctx context.Context, authority Authority, object *pkiv1alpha1.CertificateAuthority) error {
+	status := *object.Status.DeepCopy()
+	if len(status.Keys) == 0 && len(authority.Ring.Keys) > 0 {
+		status = rotation{Authority: authority, object: object, now: c.Clock.Now()}.status(nil)
 	}
-	metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.DatabaseCreatedAnnotation, c.DatabaseCreated.UTC().Format(time.RFC3339))
+	for i := range status.Keys {
+		status.Keys[i].Unavailable = true
+	}
+	status.ObservedGeneration = object.Generation
+	status.Progressing = true // so that no command takes its change for applied
+	status.Message = "suspended, so it signs nothing and has no CRL: " + authority.Suspended.Error()
+	if equality.Semantic.DeepEqual(status, object.Status) {
+		return nil
+	}
+	object.Status = status
+	_, err := c.API.CertificateAuthorities().UpdateStatus(ctx, object, metav1.UpdateOptions{})
+	return err
 }
 
 func (c Controller) unusedAuthorities() ([]string, error) {

@@ -130,29 +130,6 @@ func (f *fixture) wantPublished(t *testing.T, want ...pkiv1alpha1.KeyPhase) {
 	}
 }
 
-func TestObjectsDateTheirDatabase(t *testing.T) {
-	f := newFixture(t)
-	expect := func(when, want string) {
-		t.Helper()
-		f.reconcileAt(t, time.Hour)
-		if got := f.get(t, "web").Annotations[keyring.DatabaseCreatedAnnotation]; got != want {
-			t.Errorf("%s: got the annotation %q, want %q", when, got, want)
-		}
-	}
-	require.NoError(t, f.API.CertificateAuthorities().Delete(t.Context(), "web", metav1.DeleteOptions{}))
-	f.DatabaseCreated = time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
-	expect("created", "2020-01-01T00:00:00Z")
-	f.DatabaseCreated = f.DatabaseCreated.AddDate(1, 0, 0)
-	expect("restored with its data", "2020-01-01T00:00:00Z")
-	copied := f.get(t, "web")
-	copied.CreationTimestamp = metav1.NewTime(f.DatabaseCreated)
-	_, err := f.API.CertificateAuthorities().Update(t.Context(), copied, metav1.UpdateOptions{})
-	require.NoError(t, err)
-	expect("copied into another database", "2021-01-01T00:00:00Z")
-	f.DatabaseCreated = time.Time{}
-	expect("copied into a database without a date", "")
-}
-
 func TestReconcilePublishesARotation(t *testing.T) {
 	f := newFixture(t)
 	f.wantPublished(t, "Active")

@@ -74,6 +74,9 @@ func (i Intermediates) change(ctx context.Context, name string, derive func(Auth
 		if !found {
 			return apierrors.NewNotFound(schema.GroupResource{Group: i.Group, Resource: "certificateauthorities"}, name)
 		}
+		if err := authority.CheckSuspended(); err != nil {
+			return err
+		}
 		if next, err = derive(authority); errors.Is(err, certgen.ErrKeyUnavailable) {
 			return err
 		} else if err != nil {

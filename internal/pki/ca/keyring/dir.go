@@ -26,6 +26,9 @@ const (
 	lockTimeout     = 10 * time.Second
 )
 
+// ErrUnusableFiles follows the name of a Dir for which Load has found no ring.
+var ErrUnusableFiles = errors.New("has no usable " + certificateName + " and " + keyName)
+
 // Dir is the directory of a CA. It contains three files: ca.key (the Active private key), ca.crt (the root certificates of all
 // keys) and rotation.json (the rest of the Ring).
 //

@@ -27,7 +27,7 @@ func (d Dir) Salvage(ctx context.Context, spare Ring) (Ring, error) {
 			return ring, nil
 		}
 	}
-	return Ring{}, fmt.Errorf("%s has no usable %s and %s", d, certificateName, keyName)
+	return Ring{}, fmt.Errorf("%s %w", d, ErrUnusableFiles)
 }
 
 // KeysNotIn returns the comma-separated IDs of the keys that r has and the other ring lacks.

@@ -29,10 +29,6 @@ const MaxStaleness = 10 * time.Second
 // and on each token, ACME credential, webhook configuration or CRD that was created or confirmed since that replacement.
 const ReplacementAnnotation = "pki.pinnace.dev/replacement"
 
-// DatabaseCreatedAnnotation is on the CertificateAuthorities of an aggregated server. It holds the time at which a server first
-// used the database, which admission cannot delay as it can the creation of those objects.
-const DatabaseCreatedAnnotation = "pki.pinnace.dev/database-created"
-
 // ErrConflict means that the stored ring has changed since the caller loaded it.
 var ErrConflict = errors.New("the CA was changed by another replica")
 

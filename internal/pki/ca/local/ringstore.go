@@ -78,7 +78,7 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 	dir := s.dir(authority)
 	ring, found, err := dir.Load(ctx)
 	if err == nil && !found {
-		err = fmt.Errorf("%s has no usable ca.crt and ca.key", dir)
+		err = fmt.Errorf("%s %w", dir, keyring.ErrUnusableFiles)
 	}
 	if err != nil {
 		return keyring.Ring{}, err

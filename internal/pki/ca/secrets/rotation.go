@@ -6,7 +6,6 @@ package secrets
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
@@ -151,11 +149,7 @@ func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring)
 	if err != nil {
 		return err
 	}
-	patch, err := json.Marshal(corev1.Secret{ObjectMeta: metav1.ObjectMeta{ResourceVersion: secret.ResourceVersion}, Data: data})
-	if err != nil {
-		return err
-	}
-	if _, err = s.secrets.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "pinnace"}); apierrors.IsConflict(err) {
+	if err := patchSecret(ctx, s.secrets, name, secret.ResourceVersion, data); apierrors.IsConflict(err) {
 		return keyring.ErrConflict
 	} else if err != nil {
 		return fmt.Errorf("updating Secret %s/%s: %w", s.namespace, name, err)

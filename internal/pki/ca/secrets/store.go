@@ -14,8 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
-	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/klog/v2"
 
@@ -114,26 +112,31 @@ func (s *Store) getOrCreate(ctx context.Context, authority string, initial func(
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) { // another replica created it first
 		secret, err = s.secrets.Get(ctx, name, metav1.GetOptions{})
 	}
-	if apierrors.IsForbidden(err) {
-		err = fmt.Errorf("%w (the service account needs get, create and patch on it)", err)
-	}
 	if err != nil {
-		return secretContent{}, fmt.Errorf("reading or creating Secret %s/%s: %w", s.namespace, name, err)
+		return secretContent{}, accessError(s.namespace, name, err)
 	}
 	return contentOf(secret), nil
 }
 
-// create creates the Secret with server-side apply, because RBAC cannot restrict the create verb to one object name. The request
-// has a unique field manager and is not forced, so it fails if another writer has stored a CA in the meantime.
 func (s *Store) create(ctx context.Context, name string, initial func() (secretContent, error)) (*corev1.Secret, error) {
 	ca, err := initial()
 	if err != nil {
 		return nil, err
 	}
 	klog.FromContext(ctx).Info("Creating the Secret of a CA", "secret", klog.KRef(s.namespace, name))
-	secret := applycorev1.Secret(name, s.namespace).
-		WithLabels(map[string]string{"app.kubernetes.io/managed-by": "pinnace"}).
-		WithType(corev1.SecretTypeTLS).
-		WithData(ca.data())
-	return s.secrets.Apply(ctx, secret, metav1.ApplyOptions{FieldManager: "pinnace-" + string(uuid.NewUUID())})
+	return createSecret(ctx, s.secrets, s.namespace, name, corev1.SecretTypeTLS, ca.data())
+}
+
+// WereUsed reports whether a server has written the Secret of any of the CAs. A user provides only tls.crt and tls.key.
+func (s *Store) WereUsed(ctx context.Context, authorities []string) (bool, error) {
+	for _, authority := range authorities {
+		secret, err := s.secrets.Get(ctx, s.secretName(authority), metav1.GetOptions{})
+		if err != nil && !apierrors.IsNotFound(err) {
+			return false, accessError(s.namespace, s.secretName(authority), err)
+		}
+		if err == nil && contentOf(secret).state != nil {
+			return true, nil
+		}
+	}
+	return false, nil
 }

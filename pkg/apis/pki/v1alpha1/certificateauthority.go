@@ -121,7 +121,7 @@ type AuthorityKey struct {
 	// program is the key program, if the key is in a device.
 	// +optional
 	Program string `json:"program,omitempty"`
-	// unavailable is true while the leader cannot sign with that program.
+	// unavailable is true while the leader cannot sign with that program, or the CA is suspended after a loss of its key or database.
 	// +optional
 	Unavailable bool `json:"unavailable,omitempty"`
 	// nextPhaseTime is when a Pending key starts signing, or when a Retiring key is removed.

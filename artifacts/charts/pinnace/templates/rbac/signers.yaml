@@ -9,13 +9,10 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 {{ include "pinnace.metadata" (list $ "pinnace:signers" .Release.Namespace) }}
 rules:
-{{- /* An empty resourceNames would match every Secret. */}}
-{{- with $secrets }}
 - apiGroups: [""]
   resources: [secrets]
-  resourceNames: {{ toJson . }}
+  resourceNames: {{ prepend $secrets "pinnace-database" | toJson }}
   verbs: [get, create, patch]
-{{- end }}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [create]

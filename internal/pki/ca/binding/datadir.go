@@ -1,0 +1,101 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package binding
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+)
+
+// DataDir is the ClaimStore of a standalone server. The caller must have locked the directory.
+type DataDir string
+
+func (d DataDir) pki(name string) string { return filepath.Join(string(d), datadir.PKIDir, name) }
+
+// Load implements ClaimStore.
+func (d DataDir) Load(context.Context) (Claim, error) {
+	content, err := os.ReadFile(d.pki(ClaimName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return Claim{}, nil
+	} else if err != nil {
+		return Claim{}, err
+	}
+	return ParseClaim(content), nil
+}
+
+// Swap implements ClaimStore.
+func (d DataDir) Swap(_ context.Context, _, next Claim) error {
+	content, err := json.Marshal(next)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(d.pki(""), datadir.DirMode); err != nil {
+		return err
+	}
+	return atomicfile.Write(d.pki(ClaimName), append(content, '\n'), datadir.FileMode)
+}
+
+// hasRun reports whether a server of any release has been ready in the directory.
+func (d DataDir) hasRun() bool { return datadir.Exists(filepath.Join(string(d), "admin.kubeconfig")) }
+
+// keysUsed is false for a CA that a user has provided for the first startup.
+func (d DataDir) keysUsed(context.Context) (bool, error) {
+	return datadir.HasCA(string(d)) && (d.hasRun() || datadir.Exists(d.pki(keyring.StateName))), nil
+}
+
+// CheckEmbedded fails if Check would refuse a new embedded database. Creating one first would get in the way of putting the lost
+// one back.
+func (d DataDir) CheckEmbedded(ctx context.Context) error {
+	if datadir.HasDatabase(string(d)) {
+		return nil
+	}
+	claim, err := d.Load(ctx)
+	if err != nil {
+		return err
+	}
+	used, _ := d.keysUsed(ctx) // never fails
+	if _, matches := pair(claim, used || claim.Database != "", contents{}); !matches {
+		return fmt.Errorf("there is no database in %s: %w", filepath.Join(string(d), datadir.EtcdDir), OtherDatabase(""))
+	}
+	return nil
+}
+
+// OpenOwnCA calls open, which loads or generates the server's own CA, unless that CA or its database is lost.
+func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring.Ring, error)) error {
+	state, err := b.Check(ctx, d.keysUsed)
+	if err != nil {
+		return err
+	}
+	if state != nil && state.adopted && d.hasRun() && !state.claim.Accept.Keys && !state.Knows(signers.OwnAuthority) {
+		// The database has no CertificateAuthority objects, for example because it is from v0.1.0.
+		next := state.stored.clone()
+		next.Authorities[signers.OwnAuthority] = anyKey
+		if err := state.write(ctx, next); err != nil {
+			return err
+		}
+	}
+	if !datadir.HasCA(string(d)) {
+		if err := state.CheckKey(signers.OwnAuthority, keyring.Ring{}); err != nil {
+			return err
+		}
+	}
+	ring, err := open()
+	if err != nil {
+		return err
+	}
+	if err := state.CheckKey(signers.OwnAuthority, ring); err != nil {
+		return err
+	}
+	return state.Save(ctx, map[string]keyring.Ring{signers.OwnAuthority: ring})
+}
