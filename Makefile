@@ -225,7 +225,7 @@ robustness: build kube-binaries ## Check consistency and trust under crashes, pa
 robustness-short: build ## Inject each fault of a standalone server once, and run a few steps of the model of trust
 	go -C test/robustness test -vet=off ./history
 	go -C test/robustness test -vet=off -count=1 -v -parallel=2 -timeout=20m . -run='^Test(Trust)?Standalone$$' \
-	  -steps='issue,enroll,revoke,rotate,kill while issuing,restore the oldest backup' $(TEST_FLAGS)
+	  -steps='issue,enroll,revoke,rotate,kill while issuing,lose the database,lose the keys,restore the oldest backup' $(TEST_FLAGS)
 
 .PHONY: cover
 cover: ## Report unit test coverage of the registries, API types and PKI; fail below the minimum

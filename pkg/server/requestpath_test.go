@@ -61,16 +61,16 @@ func TestRequestPath(t *testing.T) {
 			"upstream",
 			"filters/cachecontrol.go", "serving/filelimit.go", "flowcontrol/watch.go",
 			"filters/streams.go", "filters/labelselector.go", "filters/partialmetadata.go", "readiness/failover.go", "readiness/discovery.go",
-			"endpoints/discovery.go", "watchhandler/watch.go", "filters/streams.go", "filters/inflight.go", "projection/shutdown.go",
+			"endpoints/discovery.go", "watchhandler/watch.go", "filters/streams.go", "filters/inflight.go", "projection/shutdown.go", "projection/projection.go",
 		},
-		Admission:        []string{"projection.formerSources", "policyparams.prefetch", "upstream", "grantstate.Admission"},
-		DaemonSetStorage: append([]string{"sharedwatch.Storage", "storage.failFastStorage"}, guards...),
+		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.verdict"},
+		DaemonSetStorage: append([]string{"projection.signingStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 		CSRStorage:       append([]string{"storage.nameTriggerStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 	}
 	external := requestPath{
 		Filters:          slices.Insert(slices.Clone(standalone.Filters), slices.Index(standalone.Filters, "privileged/privileged.go"), "rollback/monitor.go"),
 		Admission:        standalone.Admission,
-		DaemonSetStorage: aggregated.DaemonSetStorage,
+		DaemonSetStorage: aggregated.DaemonSetStorage[1:],
 		CSRStorage:       aggregated.CSRStorage,
 	}
 	etcdURL := url.URL{Scheme: "http", Host: fmt.Sprint("127.0.0.1:", freePort(t))}
@@ -80,12 +80,6 @@ func TestRequestPath(t *testing.T) {
 		o.Etcd.StorageConfig.Transport.ServerList = []string{etcdURL.String()}
 	}
 	project := func(o *options.Options) { o.DaemonSetNamespaces = []string{"agents"} }
-	projecting := requestPath{
-		Filters:          slices.Concat(aggregated.Filters, []string{"projection/projection.go"}),
-		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.verdict"},
-		DaemonSetStorage: append([]string{"projection.signingStorage"}, aggregated.DaemonSetStorage...),
-		CSRStorage:       aggregated.CSRStorage,
-	}
 	for name, test := range map[string]struct {
 		options options.CompletedOptions
 		want    requestPath
@@ -93,7 +87,7 @@ func TestRequestPath(t *testing.T) {
 		"standalone":                  {newOptions(t, t.TempDir(), func(o *options.Options) { o.AllowPrivileged = true }), standalone},
 		"standalone, external etcd":   {newOptions(t, t.TempDir(), useExternalEtcd), external},
 		"aggregated":                  {newAggregatedOptions(t, func(*options.Options) {}), aggregated},
-		"aggregated, with projection": {newAggregatedOptions(t, project), projecting},
+		"aggregated, with projection": {newAggregatedOptions(t, project), aggregated},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(test.want, observeRequestPath(t, test.options)); diff != "" {
