@@ -14,7 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
-// DeclarativeValidation wraps rest.DeclarativeValidation and keeps at most MaxErrors hand-written validation errors. Generated
+// DeclarativeValidation wraps rest.DeclarativeValidation and keeps at most MaxErrors validation errors. Generated
 // strategies embed it.
 type DeclarativeValidation struct{ rest.DeclarativeValidation }
 
@@ -29,8 +29,9 @@ func NewDeclarativeValidation(scheme *runtime.Scheme) DeclarativeValidation {
 func (v DeclarativeValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {
-	if len(errs) < MaxErrors { // a list that was truncated must not become empty
-		errs = privileged.Filter(ctx, errs)
+	// The object is invalid. Declarative validation would report the dropped errors again, and log each as a mismatch.
+	if len(errs) >= MaxErrors {
+		return TruncateErrors(errs)
 	}
-	return v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, TruncateErrors(errs), kind, config)
+	return TruncateErrors(v.DeclarativeValidation.ValidateDeclaratively(ctx, object, old, privileged.Filter(ctx, errs), kind, config))
 }
