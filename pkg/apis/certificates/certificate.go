@@ -18,15 +18,20 @@ func checkCertificate(data []byte) error {
 	if len(data) == 0 {
 		return nil
 	}
-	blocks := 0
+	var blocks []*pem.Block
 	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
+		blocks = append(blocks, block)
+	}
+	if len(blocks) == 0 {
+		return errors.New("must contain at least one CERTIFICATE PEM block")
+	}
+	if err := checkElements(blocks...); err != nil {
+		return err
+	}
+	for _, block := range blocks {
 		if err := checkCertificateBlock(block); err != nil {
 			return err
 		}
-		blocks++
-	}
-	if blocks == 0 {
-		return errors.New("must contain at least one CERTIFICATE PEM block")
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
 )
@@ -23,6 +24,12 @@ const requestBlockType = "CERTIFICATE REQUEST"
 // limit.
 const maxRSABits = 16384
 
+// Requests of more than largeRequestBytes are parsed one at a time. Parsing can take a hundred times their size, which is far more
+// than the server reserves for a body.
+const largeRequestBytes = 16 << 10
+
+var parsingLarge sync.Mutex //nolint:gochecknoglobals // memory is process-wide too
+
 // ParseRequest parses the PKCS #10 request (RFC 2986) in the first PEM block of data, such as a CSR's spec.request. It
 // ignores surrounding text, PEM headers and further blocks, and does not verify the signature. Its error messages are
 // part of the API, because validation returns them to clients.
@@ -30,6 +37,13 @@ func ParseRequest(data []byte) (*x509.CertificateRequest, error) {
 	block, _ := pem.Decode(data)
 	if block == nil || block.Type != requestBlockType {
 		return nil, errors.New("PEM block type must be CERTIFICATE REQUEST")
+	}
+	if len(block.Bytes) > largeRequestBytes {
+		parsingLarge.Lock()
+		defer parsingLarge.Unlock()
+	}
+	if err := checkElements(block); err != nil {
+		return nil, err
 	}
 	request, err := x509.ParseCertificateRequest(block.Bytes)
 	if err != nil {
@@ -56,12 +70,16 @@ func (v Validation) checkRequest(data []byte) error {
 	return nil
 }
 
-// checkRequestCached is like checkRequest, but skips a request that was already verified.
+// checkRequestCached is like checkRequest for an update, which cannot change the request. It skips a request that was already verified.
 func (v Validation) checkRequestCached(data []byte) error {
 	if v.verifiedHashes != nil {
 		if _, ok := v.verifiedHashes.Get(sha256.Sum256(data)); ok {
 			return nil
 		}
 	}
-	return v.checkRequest(data)
+	// An earlier release can have stored a larger request. It must stay possible to deny it and to remove its finalizers.
+	if err := v.checkRequest(data); !errors.Is(err, ErrTooManyElements) {
+		return err
+	}
+	return nil
 }

@@ -105,6 +105,9 @@ func anchorProblem(block *pem.Block) string {
 	if len(block.Headers) > 0 {
 		return "has PEM block headers"
 	}
+	if err := checkElements(block); err != nil {
+		return err.Error()
+	}
 	certificate, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		return "does not parse as X.509"

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"strings"
 	"time"
 
@@ -75,6 +76,9 @@ func (c Columns) Cells(csr *certificatesv1.CertificateSigningRequest) []any {
 // requestedNames returns the subject and SANs of a PEM-encoded PKCS #10 request.
 func requestedNames(request []byte) (subject, names string) {
 	parsed, err := certificates.ParseRequest(request)
+	if errors.Is(err, certificates.ErrTooManyElements) {
+		return invalid, invalid
+	}
 	if err != nil {
 		return none, none // possible only if the CSR was stored without validation of spec.request
 	}
