@@ -76,6 +76,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		if served.As.Group != served.Name {
 			endpoints.HideShortNames(storage)
 		}
+		c.capacity.AddTables(served.As.Group, storage)
 		apis = append(apis, endpoints.API{Served: served, Storage: storage, ServedAsStored: builtin, ListedAsStored: listedAsStored})
 	}
 	foreign, err := c.openTestKinds(server)

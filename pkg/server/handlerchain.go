@@ -38,7 +38,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = filters.WithPartialMetadata(handler, c.Scheme.Requests)
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	limitMemory := func(next http.Handler) http.Handler { return c.capacity.Filter(next, config.Serializer) }
-	handler = filters.ExceptStreamedWrites(handler, limitMemory, streams)
+	handler = filters.ExceptStreamedWrites(handler, limitMemory, config.LongRunningFunc)
 	if c.certificates != nil {
 		handler = c.certificates.Filter(handler, config)
 	}

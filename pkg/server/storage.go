@@ -9,8 +9,11 @@ import (
 	"path/filepath"
 	"time"
 
+	apiextensions "k8s.io/apiextensions-apiserver/pkg/apiserver"
+	clientscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/itemcount"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/backup"
@@ -27,6 +30,8 @@ type backend interface {
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)
 	c.capacity.MaxBodyBytes = c.Generic.MaxRequestBodyBytes
+	c.capacity.Items = itemcount.NewCounter(c.Scheme.Scheme, apiextensions.Scheme, clientscheme.Scheme) // the last has the test kinds
+	c.Generic.JSONPatchMaxCopyBytes = c.capacity.LimitCopies(c.Generic.JSONPatchMaxCopyBytes)
 	if c.backend == nil {
 		c.Generic.RESTOptionsGetter = noStorage{}
 		return nil

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"reflect"
 	"strings"
@@ -32,6 +31,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/utils/lru"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
@@ -80,7 +80,7 @@ func (l limiter) filter(next http.Handler) http.Handler {
 		}
 		mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
 		r = r.WithContext(r.Context())
-		c := write{isPatch: info.Verb == "patch", mediaType: strings.ToLower(strings.TrimSpace(mediaType)), body: l.peek(r)}
+		c := write{isPatch: info.Verb == "patch", mediaType: strings.ToLower(strings.TrimSpace(mediaType)), body: filters.PeekBody(r, l.maxBodyBytes)}
 		c.estimator = sync.OnceValue(func() *patchcost.Estimator { return l.estimatorFor(info) })
 		if info.Verb != "create" {
 			r = r.WithContext(patch.WithCheck(r.Context(), c.check))
@@ -94,32 +94,6 @@ func (l limiter) filter(next http.Handler) http.Handler {
 		next.ServeHTTP(w, r)
 	})
 }
-
-// peek returns the body of r and leaves it readable. It returns nil if the body is too large or cannot be read, which the handler
-// then reports.
-func (l limiter) peek(r *http.Request) []byte {
-	limited := io.Reader(r.Body)
-	if l.maxBodyBytes > 0 {
-		limited = io.LimitReader(r.Body, l.maxBodyBytes+1)
-	}
-	body, err := io.ReadAll(limited)
-	rest := io.Reader(r.Body)
-	if err != nil {
-		rest = failingReader{err}
-	}
-	r.Body = struct {
-		io.Reader
-		io.Closer
-	}{io.MultiReader(bytes.NewReader(body), rest), r.Body}
-	if err != nil || (l.maxBodyBytes > 0 && int64(len(body)) > l.maxBodyBytes) {
-		return nil
-	}
-	return body
-}
-
-type failingReader struct{ err error }
-
-func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 
 // estimatorFor returns an estimator that knows the schema of the requested custom resource. For a CRD itself it has no schema,
 // and counts every map and every list of maps.

@@ -15,28 +15,38 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// StartWithMemoryLimit is like StartProcess, but runs the server in a cgroup with a memory limit. If no cgroup can be created, it
-// sets GOMEMLIMIT to 85% of the limit, as the server does in a cgroup. The test fails if the server's anonymous memory exceeds
-// the limit.
+// StartWithMemoryLimit is like StartProcess, but runs LimitedBinary.
 func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...string) *Process {
+	t.Helper()
+	return StartBinary(t, LimitedBinary(t, limitMiB), dataDir, args...)
+}
+
+// LimitedBinary returns a program that runs pinnace in a cgroup with a memory limit. If no cgroup can be created, it sets
+// GOMEMLIMIT to 85% of the limit, as the server does in a cgroup. Run it once. The test fails if its anonymous memory exceeds the
+// limit.
+func LimitedBinary(t *testing.T, limitMiB int) string {
 	t.Helper()
 	SkipUnlessLinux(t, "/proc")
 	setup := fmt.Sprintf("export GOMEMLIMIT=%dMiB", limitMiB*85/100)
 	if cgroup := newCgroup(t, limitMiB); cgroup != "" {
 		setup = fmt.Sprintf("unset GOMEMLIMIT\necho $$ >%q", filepath.Join(cgroup, "cgroup.procs"))
 	}
-	script, content := filepath.Join(t.TempDir(), "pinnace"), fmt.Appendf(nil, "#!/bin/sh -e\n%s\nexec %q \"$@\"\n", setup, Binary(t))
+	script := filepath.Join(t.TempDir(), "pinnace")
+	content := fmt.Appendf(nil, "#!/bin/sh -e\nunset GOGC\n%s\necho $$ >%q\nexec %q \"$@\"\n", setup, script+".pid", Binary(t))
 	// Block forks during the write. If another test's child process inherited the open file, exec would fail with ETXTBSY.
 	syscall.ForkLock.RLock()
 	err := os.WriteFile(script, content, 0o700)
 	syscall.ForkLock.RUnlock()
 	require.NoError(t, err)
-	p := StartBinary(t, script, dataDir, args...)
 	peak := make(chan int, 1)
 	go func() {
 		var peakKiB int
 		for ; t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
-			status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.Command.Process.Pid))
+			pid, _ := os.ReadFile(script + ".pid")
+			if len(pid) == 0 {
+				continue // the process has not started
+			}
+			status, _ := os.ReadFile(filepath.Join("/proc", strings.TrimSpace(string(pid)), "status"))
 			_, anonymous, _ := strings.Cut(string(status), "RssAnon:")
 			var kib int
 			if _, err := fmt.Sscan(anonymous, &kib); err != nil {
@@ -53,7 +63,7 @@ func StartWithMemoryLimit(t *testing.T, limitMiB int, dataDir string, args ...st
 			t.Errorf("the server exceeded its limit of %d MiB", limitMiB)
 		}
 	})
-	return p
+	return script
 }
 
 // newCgroup creates a child of this process's cgroup and returns its path, or "" if it cannot. It requires cgroup v1, because in

@@ -215,7 +215,7 @@ func nested(namespace string) map[string]hostileRequest {
 		"deep maps":                         hostilePost(ts.NamespacesPath, ts.ContentJSON, `{"metadata":{"name":"x"},"x":`+maps+`}`, http.StatusBadRequest),
 		"deep YAML":                         hostilePost(ts.NamespacesPath, ts.ContentYAML, `{"metadata":{"name":"x"},"x":`+lists+`}`, http.StatusBadRequest),
 		"deeply nested unclosed lists":      hostilePost(ts.NamespacesPath, ts.ContentJSON, strings.Repeat("[", 1<<20), http.StatusBadRequest),
-		"deeply nested unclosed YAML lists": hostilePost(ts.NamespacesPath, ts.ContentYAML, strings.Repeat("[", 1<<20), http.StatusBadRequest),
+		"deeply nested unclosed YAML lists": hostilePost(ts.NamespacesPath, ts.ContentYAML, strings.Repeat("[", 100_000), http.StatusBadRequest),
 		"a deep JSON patch":                 hostilePatch(namespace, ts.JSONPatch, `[{"op":"add","path":"/x","value":`+lists+`}]`, http.StatusBadRequest),
 		"a deep merge patch":                hostilePatch(namespace, ts.MergePatch, `{"x":`+maps+`}`, http.StatusBadRequest),
 		"a deep strategic patch":            hostilePatch(namespace, ts.StrategicPatch, `{"x":`+maps+`}`, http.StatusBadRequest),
@@ -247,12 +247,12 @@ func manyOperations(namespace string) map[string]hostileRequest {
 	}
 }
 
-// directives returns strategic merge patches that are just below the request size limit.
+// directives returns strategic merge patches that are just below the limit on items, if each entry has three.
 func directives(namespace string) map[string]hostileRequest {
 	fill := func(before, item, after string) string {
 		var out strings.Builder
 		out.WriteString(before)
-		for i := 0; out.Len() < bodyLimit-200; i++ {
+		for i := 0; i < 83_000; i++ {
 			if i > 0 {
 				out.WriteByte(',')
 			}
@@ -278,13 +278,13 @@ func costlyRequests(namespace string) map[string]hostileRequest {
 	}
 	// Descending order is the worst case for field management.
 	var variables strings.Builder
-	for i := 280_000; i > 100_000; i-- {
+	for i := 220_000; i > 100_000; i-- {
 		fmt.Fprintf(&variables, `,{"name":"%x"}`, i)
 	}
 	keyed := `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"y"},"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":` +
 		`{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"i","env":[` + variables.String()[1:] + `]}]}}}}`
 	merged := `{"spec":{"template":{"spec":{"containers":[` + containers.String()[1:] + `]}}}}`
-	inserted := `[{"op":"add","path":"/x","value":[` + repeat(1_000_000, "0") + `]},` + repeat(9999, `{"op":"add","path":"/x/0","value":0}`) + `]`
+	inserted := `[{"op":"add","path":"/x","value":[` + repeat(200_000, "0") + `]},` + repeat(9999, `{"op":"add","path":"/x/0","value":0}`) + `]`
 	const levels = 1000
 	deep := strings.Repeat(`{"x":`, levels) + `"` + strings.Repeat("x", 2<<20) + `"` + strings.Repeat("}", levels)
 	looked := `[{"op":"add","path":"/x","value":` + deep + `},{"op":"test","path":"` + strings.Repeat("/x", levels) + `","value":0}]`
@@ -305,14 +305,15 @@ func costlyRequests(namespace string) map[string]hostileRequest {
 		"150,000 wrong labels":                     hostilePatch(namespace, ts.MergePatch, `{"metadata":{"labels":{`+labels.String()[1:]+`}}}`, http.StatusUnprocessableEntity),
 		"many invalid selector values":             {ts.Request{Method: http.MethodGet, Path: ts.NamespacesPath + "?labelSelector=a+in+(" + wrong.String() + ")"}, http.StatusBadRequest},
 		"many invalid selector values in a review": reviewed(`"rawSelector":"a in (`+wrong.String()+`)"`, http.StatusCreated),
-		"a million empty requirements":             reviewed(`"requirements":[`+repeat(1_000_000, "{}")+`]`, http.StatusUnprocessableEntity),
+		"a million empty requirements":             reviewed(`"requirements":[`+repeat(1_000_000, "{}")+`]`, http.StatusRequestEntityTooLarge),
+		"240,000 empty requirements":               reviewed(`"requirements":[`+repeat(240_000, "{}")+`]`, http.StatusUnprocessableEntity),
 		"40,000 mistakes":                          hostilePatch(namespace, ts.MergePatch, invalidCases, http.StatusUnprocessableEntity),
 		"60,000 new containers":                    hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
 		"insertions into a long list":              hostilePatch(namespace, ts.JSONPatch, inserted, http.StatusRequestEntityTooLarge),
 		"a path into a deeply nested value":        hostilePatch(namespace, ts.JSONPatch, looked, http.StatusRequestEntityTooLarge),
 		"a merge with a deeply nested value":       hostilePatch(namespace, ts.MergePatch, deep, http.StatusRequestEntityTooLarge),
-		"180,000 variables":                        hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, keyed, http.StatusCreated),
-		"180,000 variables to apply":               hostilePatch(namespace, ts.ApplyPatch, strings.Replace(keyed, `"y"`, `"x"`, 1), http.StatusRequestEntityTooLarge),
+		"120,000 variables":                        hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, keyed, http.StatusCreated),
+		"120,000 variables to apply":               hostilePatch(namespace, ts.ApplyPatch, strings.Replace(keyed, `"y"`, `"x"`, 1), http.StatusRequestEntityTooLarge),
 		"new containers, through /status":          hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
 		"new containers, main endpoint":            hostilePatch(namespace, ts.StrategicPatch, merged, http.StatusRequestEntityTooLarge),
 	}
@@ -340,14 +341,14 @@ func disguisedRequests(namespace string) map[string]hostileRequest {
 	// Descending order is the worst case for field management.
 	options := `{"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"y"},"spec":{"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":` +
 		`{"labels":{"a":"b"}},"spec":{"volumes":[{"name":"v"}],"containers":[{"name":"c","image":"i","volumeMounts":[{"name":"v","mountPath":"/v",` +
-		`"bindMountOptions":[` + numbered(300_000, `"%06d"`) + `]}]}]}}}}`
+		`"bindMountOptions":[` + numbered(240_000, `"%06d"`) + `]}]}]}}}}`
 	labels := "apiVersion: apps/v1\rkind: DaemonSet\rmetadata:\r  labels:\r" + strings.ReplaceAll(numbered(20_000, "    a%d: b"), ",", "\r")
 	lists := `{apiVersion: apps/v1, kind: DaemonSet, spec: {template: {spec: {containers: [{name: c, env: &env [` + numbered(5000, "{name: v%d}") + `]},` +
 		numbered(20, "{name: c%d, env: *env}") + `]}}}}`
 	return map[string]hostileRequest{
 		"containers to delete as strings":      hostilePatch(namespace, ts.StrategicPatch, deleted, http.StatusRequestEntityTooLarge),
 		"strings and their order":              ordered,
-		"300,000 strings of a set":             hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, options, http.StatusCreated),
+		"240,000 strings of a set":             hostilePost(ts.DaemonSetsPath(namespace)+"?dryRun=All", ts.ContentJSON, options, http.StatusCreated),
 		"labels to apply, without a line feed": hostilePatch(namespace, ts.ApplyPatch, labels, http.StatusRequestEntityTooLarge),
 		"a long list to apply, by its name":    hostilePatch(namespace, ts.ApplyPatch, lists, http.StatusRequestEntityTooLarge),
 	}

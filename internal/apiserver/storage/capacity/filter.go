@@ -24,9 +24,6 @@ import (
 const (
 	// Requests for objects of up to smallBytes are limited only by API Priority and Fairness.
 	smallBytes = 8 << 10
-	// readCopies and writeCopies estimate how many copies of an object are in memory at the peak of a read or a write request.
-	readCopies  = 5
-	writeCopies = 12
 	// maxBodyBytes is the size that is assumed for a request body of unknown length.
 	maxBodyBytes = 3 << 20
 	// queuedBodyBytes is how much of a request body the HTTP/2 server buffers while the request is queued.
@@ -48,130 +45,185 @@ func shareOf(bytes int64) int64 { return max(bytes/max(gctuner.Limit()/whole, 1)
 
 // account tracks the memory that one user's requests and watches use.
 type account struct {
-	requests, storeReads *semaphore.Weighted
-	queued, watches      *semaphore.Weighted
-	openWatches          atomic.Int64
+	requests, storeReads   *semaphore.Weighted
+	items, queued, watches *semaphore.Weighted
+	openWatches            atomic.Int64
 	// references counts the requests that use this account. It is guarded by accounts.mu.
 	references int
 }
 
-// accounts holds one account for each user who has a request in flight.
-type accounts struct {
-	mu     sync.Mutex
-	byUser map[string]*account
+// accountName names a user, or a resource that the server itself writes.
+type accountName struct {
+	user        string
+	ownResource schema.GroupResource
 }
 
-func (a *accounts) open(user string) *account {
+// accounts holds the accounts that have a request in flight.
+type accounts struct {
+	mu     sync.Mutex
+	byName map[accountName]*account
+}
+
+func (a *accounts) open(name accountName) *account {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	found := a.byUser[user]
+	found := a.byName[name]
 	if found == nil {
 		found = &account{
-			requests: semaphore.NewWeighted(userRequestsShare), storeReads: semaphore.NewWeighted(userRequestsShare), queued: semaphore.NewWeighted(userQueueShare), watches: semaphore.NewWeighted(userWatchesShare),
+			requests: semaphore.NewWeighted(userRequestsShare), storeReads: semaphore.NewWeighted(userRequestsShare),
+			items: semaphore.NewWeighted(userRequestsShare), queued: semaphore.NewWeighted(userQueueShare), watches: semaphore.NewWeighted(userWatchesShare),
 		}
-		a.byUser[user] = found
+		a.byName[name] = found
 	}
 	found.references++
 	return found
 }
 
-func (a *accounts) close(user string) {
+func (a *accounts) close(name accountName) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.byUser[user].references--
-	if a.byUser[user].references == 0 {
-		delete(a.byUser, user)
+	a.byName[name].references--
+	if a.byName[name].references == 0 {
+		delete(a.byName, name)
 	}
 }
 
-// requestState passes information about a list or watch from the filter to the storage.
+// requestState passes information about a request from the filter to the storage.
 type requestState struct {
 	account *account
-	format  listFormat
+	info    *request.RequestInfo
+	// format is a function, because most requests never need it.
+	format func() responseFormat
+	items  reservation
 	// responseBytes is the memory that is reserved for encoding the list response.
 	responseBytes atomic.Int64
 }
 
 type requestKey struct{}
 
-// Filter limits the memory of requests in flight and of watches. It must run after authorization.
+// Filter limits the items in request bodies, and the memory of requests in flight and of watches. It must run after authorization.
 func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.Handler {
-	if g.memory == nil {
-		return next
-	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		info, hasInfo := request.RequestInfoFrom(r.Context())
-		user, hasUser := request.UserFrom(r.Context())
-		if !hasInfo || !hasUser || !info.IsResourceRequest {
-			next.ServeHTTP(w, r)
+		switch {
+		case !hasInfo || !info.IsResourceRequest:
+		case g.memory != nil:
+			g.serveWithinLimit(w, r, info, next, s)
 			return
-		}
-		if serveruser.In(r.Context()) {
-			release, err := g.admitOwnRequest(r.Context(), info)
-			if err != nil {
-				responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)
+		case hasBody(r) && !serveruser.In(r.Context()):
+			r = r.WithContext(r.Context())
+			if err := g.admitBody(r, nil); err != nil {
+				refuse(w, r, err, s)
 				return
 			}
-			defer release()
-			next.ServeHTTP(w, r)
-			return
-		}
-		state := &requestState{account: g.accounts.open(user.GetName())}
-		defer g.accounts.close(user.GetName())
-		admit := g.admitRequest
-		if info.Verb == "watch" {
-			admit = g.admitWatch
-		}
-		release, err := admit(r, info, state.account)
-		if err != nil {
-			// Close the connection, because an idle connection uses as much memory as the rejected watch would.
-			if info.Verb == "watch" {
-				w.Header().Set("Connection", "close")
-			}
-			responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)
-			return
-		}
-		defer release()
-		r = r.WithContext(context.WithValue(r.Context(), requestKey{}, state))
-		if info.Verb == "list" || info.Verb == "deletecollection" {
-			state.format = chooseFormat(r, s)
-			defer func() { g.memory.release(state.responseBytes.Swap(0), 0) }()
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// admitRequest waits until a request fits in both the user's and the server's memory budget. It applies to requests that may
-// involve a large object.
-func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *account) (release func(), _ error) {
+func hasBody(r *http.Request) bool {
+	return r.Method != http.MethodGet && r.Body != nil && r.Body != http.NoBody
+}
+
+func refuse(w http.ResponseWriter, r *http.Request, err error, s runtime.NegotiatedSerializer) {
+	responsewriters.ErrorNegotiated(err, s, schema.GroupVersion{Version: "v1"}, w, r)
+}
+
+func (g *Guard) serveWithinLimit(w http.ResponseWriter, r *http.Request, info *request.RequestInfo, next http.Handler, s runtime.NegotiatedSerializer) {
+	user, hasUser := request.UserFrom(r.Context())
+	if !hasUser || (serveruser.Is(user) && r.Method == http.MethodGet) {
+		next.ServeHTTP(w, r)
+		return
+	}
+	state := &requestState{info: info, items: reservation{guard: g, own: serveruser.Is(user)}}
+	// The server's requests do not use the budget of clients, because a request that is in flight may be waiting for them. For the
+	// same reason, each resource has a budget of its own.
+	owner := accountName{user: user.GetName()}
+	if state.items.own {
+		owner = accountName{ownResource: schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}}
+	}
+	state.account = g.accounts.open(owner)
+	defer g.accounts.close(owner)
+	release, err := g.admit(r, state)
+	if err != nil {
+		// Close the connection, because an idle connection uses as much memory as the rejected watch would.
+		if info.Verb == "watch" {
+			w.Header().Set("Connection", "close")
+		}
+		refuse(w, r, err, s)
+		return
+	}
+	defer release()
+	defer state.items.end()
+	r = r.WithContext(context.WithValue(r.Context(), requestKey{}, state))
+	if info.Verb == "list" || info.Verb == "deletecollection" {
+		preferCompact(r)
+		defer func() { g.memory.release(state.responseBytes.Swap(0), 0) }()
+	}
+	received := r
+	state.format = sync.OnceValue(func() responseFormat { return formatOf(received, s) })
+	if hasBody(r) {
+		if err := g.admitBody(r, &state.items); err != nil {
+			refuse(w, r, err, s)
+			return
+		}
+	}
+	// If the client left, the handler would return and give up the reservation, but its work would go on.
+	if deadline, ok := r.Context().Deadline(); ok && state.items.body > percentOfLimit(1) && !state.items.own {
+		ctx, cancel := context.WithDeadline(context.WithoutCancel(r.Context()), deadline)
+		defer cancel()
+		r = r.WithContext(ctx)
+	}
+	next.ServeHTTP(w, r)
+}
+
+// admit reserves what is known before the body is read, and selects the budgets for the rest.
+func (g *Guard) admit(r *http.Request, state *requestState) (release func(), err error) {
+	switch {
+	case state.items.own:
+		state.items.budgets = []*semaphore.Weighted{state.account.items}
+		return g.admitOwnRequest(r.Context(), state.info)
+	case state.info.Verb == "watch":
+		return g.admitWatch(r, state.account)
+	}
+	state.items.budgets = []*semaphore.Weighted{state.account.items, g.items}
+	state.items.admitted, release, err = g.admitRequest(r, state.info, state.account)
+	return release, err
+}
+
+// admitRequest waits until the bytes of a request fit in both the user's and the server's memory budget, and returns how much it has
+// reserved. It applies to requests that may involve a large object.
+func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *account) (reserved int64, release func(), err error) {
 	body, copies := r.ContentLength, int64(writeCopies)
 	if r.Method == http.MethodGet {
 		body, copies = 0, readCopies
 	} else if body < 0 {
-		body = max(maxBodyBytes, g.MaxBodyBytes)
+		body = g.maxBody()
 	}
-	size := min(body, max(maxBodyBytes, g.MaxBodyBytes))
+	size := min(body, g.maxBody())
 	if largest, ok := g.largestSizes.Load(schema.GroupResource{Group: info.APIGroup, Resource: info.Resource}); ok && info.Verb != "create" {
 		size = max(size, largest.(*atomic.Int64).Load())
 	}
 	size = max(size, g.storeObjectBytes(info))
 	if size <= smallBytes {
-		return func() {}, nil
+		return 0, func() {}, nil
 	}
 	if body > 0 {
 		buffered := min(shareOf(min(body, queuedBodyBytes)), userQueueShare)
 		if !user.queued.TryAcquire(buffered) {
-			return nil, tooManyRequests()
+			return 0, nil, tooManyRequests()
 		}
 		defer user.queued.Release(buffered)
 	}
+	budgets := []*semaphore.Weighted{user.requests, g.requests}
 	if r.Method == http.MethodGet && g.storeObjectBytes(info) > 0 {
-		return acquire(r.Context(), copies*size, user.storeReads, g.storeReads)
+		budgets = []*semaphore.Weighted{user.storeReads, g.storeReads}
 	}
-	return acquire(r.Context(), copies*size, user.requests, g.requests)
+	release, err = acquire(r.Context(), copies*size, budgets...)
+	return min(copies*size, gctuner.Limit()/whole*userRequestsShare), release, err
 }
 
-// acquire waits until it can reserve size bytes from each of the memory budgets.
+// acquire waits until it can reserve size bytes, or at most a user's whole share, from each of the memory budgets.
 func acquire(ctx context.Context, size int64, budgets ...*semaphore.Weighted) (release func(), _ error) {
 	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()

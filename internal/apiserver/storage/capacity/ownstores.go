@@ -82,8 +82,7 @@ func (g *Guard) storeObjectBytes(info *request.RequestInfo) int64 {
 	return cmp.Or(largest.(*atomic.Int64).Load(), g.MaxBodyBytes) // after a restart, any size is possible
 }
 
-// admitOwnRequest limits how many large objects the namespace controller and the garbage collector delete at once. The
-// server's requests do not use the budget of clients, because a request that is in flight may be waiting for them.
+// admitOwnRequest limits how many large objects the namespace controller and the garbage collector delete at once.
 func (g *Guard) admitOwnRequest(ctx context.Context, info *request.RequestInfo) (release func(), _ error) {
 	if info.Verb != "delete" || g.storeObjectBytes(info) <= smallBytes {
 		return func() {}, nil

@@ -60,18 +60,18 @@ func TestReadsPassBlockedWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &Guard{memory: &meter{}, requests: semaphore.NewWeighted(requestsShare), storeReads: semaphore.NewWeighted(requestsShare)}
 		g.ObserveStore(schema.GroupResource{Resource: "reports"}, gctuner.Limit()/40)
-		user := (&accounts{byUser: map[string]*account{}}).open("ada")
+		user := (&accounts{byName: map[accountName]*account{}}).open(accountName{user: "ada"})
 		for _, method := range []string{http.MethodPatch, http.MethodGet} {
-			_, err := g.admitRequest(&http.Request{Method: method}, &request.RequestInfo{Resource: "reports"}, user)
+			_, _, err := g.admitRequest(&http.Request{Method: method}, &request.RequestInfo{Resource: "reports"}, user)
 			require.NoError(t, err)
 		}
 	})
 }
 
 func TestWatchesOfAllUsersShareABudget(t *testing.T) {
-	g := &Guard{storeWatches: semaphore.NewWeighted(storeWatchesShare), accounts: accounts{byUser: map[string]*account{}}}
+	g := &Guard{storeWatches: semaphore.NewWeighted(storeWatchesShare), accounts: accounts{byName: map[accountName]*account{}}}
 	watchOf := func(user string) func(int64) error {
-		return g.WatchReservation(context.WithValue(t.Context(), requestKey{}, &requestState{account: g.accounts.open(user)}))
+		return g.WatchReservation(context.WithValue(t.Context(), requestKey{}, &requestState{account: g.accounts.open(accountName{user: user})}))
 	}
 	large, first := gctuner.Limit()/9, watchOf("ada")
 	wantRefusal := func(user string) {

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
@@ -21,6 +22,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/itemcount"
 	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
@@ -30,6 +32,9 @@ import (
 // maxEventBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
 // watch queues its own copies.
 const maxEventBytes = 64 << 10
+
+// The update of an object of up to uncountedBytes is covered by the reservation for its bytes.
+const uncountedBytes = 32 << 10
 
 // Config configures a Guard.
 type Config struct {
@@ -44,8 +49,10 @@ type Config struct {
 
 // Guard enforces the limits of one server.
 type Guard struct {
-	// MaxBodyBytes is the server's limit for request bodies. Set it before Filter serves a request.
+	// MaxBodyBytes is the server's limit for request bodies, and Items knows the kinds that it decodes. Set both before the Guard
+	// is used.
 	MaxBodyBytes int64
+	Items        *itemcount.Counter
 
 	disk meter
 
@@ -54,8 +61,12 @@ type Guard struct {
 	heap   memorySource
 	// trimsHistory is false with an untested version of k8s.io/apiserver.
 	trimsHistory bool
-	// requests is the memory budget for in-flight requests.
-	requests *semaphore.Weighted
+	// requests and items are the memory budgets for the bytes and for the items of in-flight requests. A request that needs more
+	// than its user's share of items also takes all of oversized.
+	requests, items, oversized *semaphore.Weighted
+	maxCopyBytes               int64
+	// tables maps a schema.GroupResource to its rest.TableConvertor.
+	tables   sync.Map
 	accounts accounts
 	// largestSizes maps each schema.GroupResource to the size of its largest object. The values are the same pointers as
 	// guardedStorage.largestSize.
@@ -82,7 +93,9 @@ func New(config Config) *Guard {
 		g.ownDeletes = semaphore.NewWeighted(userRequestsShare)
 		g.storeReads = semaphore.NewWeighted(requestsShare)
 		g.storeWatches = semaphore.NewWeighted(storeWatchesShare)
-		g.requests, g.accounts.byUser = semaphore.NewWeighted(requestsShare), map[string]*account{}
+		g.requests, g.items = semaphore.NewWeighted(requestsShare), semaphore.NewWeighted(requestsShare)
+		g.oversized = semaphore.NewWeighted(userRequestsShare)
+		g.accounts.byName = map[accountName]*account{}
 	}
 	return g
 }
@@ -175,6 +188,44 @@ func (s *guardedStorage) Create(ctx context.Context, key string, obj, out runtim
 	return op.result(s.Interface.Create(op, key, obj, out, ttl))
 }
 
+// Get implements storage.Interface.
+func (s *guardedStorage) Get(ctx context.Context, key string, opts storage.GetOptions, out runtime.Object) error {
+	if err := s.Interface.Get(ctx, key, opts, out); err != nil {
+		return err
+	}
+	return s.admitStored(ctx, out) // a dry run reads the object with Get
+}
+
+// admitStored reserves the memory that a request needs to update a stored object, or to encode it in a buffer.
+func (s *guardedStorage) admitStored(ctx context.Context, object runtime.Object) error {
+	if s.largestSize.Load() <= smallBytes {
+		return nil
+	}
+	state, ok := ctx.Value(requestKey{}).(*requestState)
+	if !ok || state.info.Verb == "deletecollection" { // its list has reserved the response
+		return nil
+	}
+	var cost int64
+	if updates := state.info.Verb == "update" || state.info.Verb == "patch"; updates && heapsize.Of(object) > uncountedBytes {
+		count, err := s.guard.countObject(object)
+		if err != nil {
+			return err
+		}
+		cost = updateCost(count)
+	}
+	if format := state.format(); format.indented {
+		response, err := s.guard.encodingCost(object, format)
+		if err != nil {
+			return err
+		}
+		if response > cost {
+			return withFormatAdvice(state.items.addStored(ctx, response, false))
+		}
+	}
+	metadata, ok := object.(metav1.Object)
+	return state.items.addStored(ctx, cost, ok && metadata.GetDeletionTimestamp() != nil)
+}
+
 // GuaranteedUpdate implements storage.Interface.
 func (s *guardedStorage) GuaranteedUpdate(
 	ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
@@ -183,6 +234,9 @@ func (s *guardedStorage) GuaranteedUpdate(
 	op := &operation{Context: ctx}
 	defer s.release(op)
 	observed := func(old runtime.Object, meta storage.ResponseMeta) (obj runtime.Object, ttl *uint64, err error) {
+		if err := s.admitStored(ctx, old); err != nil {
+			return nil, nil, err
+		}
 		obj, ttl, err = update(old, meta)
 		op.hasTTL = ttl != nil && *ttl > 0
 		op.obj, op.old = obj, old
@@ -211,7 +265,7 @@ func (s *guardedStorage) Delete(
 func (s *guardedStorage) TransformToStorage(ctx context.Context, data []byte, dataContext value.Context) ([]byte, error) {
 	if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.obj != nil {
 		s.release(op) // release the reservation of an earlier attempt that ended in a conflict
-		op.refusal = s.reserve(op, int64(len(data)))
+		op.refusal = s.reserve(op, data)
 		if op.refusal != nil {
 			return nil, op.refusal
 		}
@@ -265,11 +319,17 @@ func (s *guardedStorage) remeasure() {
 	s.observe(s.recentMaxSize.Load())
 }
 
-// reserve reserves etcd space and memory for a write. The size argument is the length of the encoded object.
-func (s *guardedStorage) reserve(op *operation, size int64) error {
+// reserve reserves etcd space and memory for a write. The data argument is the encoded object.
+func (s *guardedStorage) reserve(op *operation, data []byte) error {
+	size := int64(len(data))
 	if memory := s.guard.memory; memory != nil {
 		if op.hasTTL && size > maxEventBytes && priorityOf(op, op.obj, op.old) == ordinary {
 			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxEventBytes>>10, gctuner.DescribeLimit()))
+		}
+		// Patches can grow an object beyond what one body may have.
+		count := s.guard.Items.Stored(data)
+		if cost, allowed := updateCost(count), percentOfLimit(maxStoredPercent); cost > allowed && isUsersGrowth(op) {
+			return neverFits("an update of this object", cost, allowed)
 		}
 		// The watch cache and a controller may each keep a copy.
 		need := 2 * (heapsize.Of(op.obj) + objectBytes)
@@ -277,7 +337,8 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 			return err
 		}
 		op.memory = need
-		s.observe(max(size, need/4)) // an object with many small fields uses far more memory than its encoded size
+		// An object with many small fields uses far more memory than its encoded size, and a deeply nested one far more when indented.
+		s.observe(max(size, need/4, count.Indents))
 	}
 	p, err := op.admit(&s.guard.disk, size+entryBytes)
 	if err == nil {
@@ -286,6 +347,11 @@ func (s *guardedStorage) reserve(op *operation, size int64) error {
 		return err
 	}
 	return nil
+}
+
+// isUsersGrowth reports whether a write is by a user, and adds data.
+func isUsersGrowth(op *operation) bool {
+	return !serveruser.In(op) && priorityOf(op, op.obj, op.old) == ordinary
 }
 
 // admit reserves size bytes. It computes the write's priority only if space is low.

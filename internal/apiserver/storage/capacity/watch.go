@@ -13,7 +13,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
 
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
@@ -43,7 +42,7 @@ const (
 
 // admitWatch reserves memory for a watch. Whichever limit is exceeded, it returns 429, because that status makes informers back
 // off instead of relisting.
-func (g *Guard) admitWatch(r *http.Request, _ *request.RequestInfo, user *account) (release func(), _ error) {
+func (g *Guard) admitWatch(r *http.Request, user *account) (release func(), _ error) {
 	share := shareOf(watchBytes)
 	if !user.watches.TryAcquire(share) {
 		return nil, tooManyWatches()
