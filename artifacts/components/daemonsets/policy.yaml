@@ -57,7 +57,7 @@ spec:
   - expression: object != null || has(namespaceObject.metadata.deletionTimestamp)
     reason: Forbidden
     messageExpression: >-
-      'this DaemonSet is a copy, and Pinnace would recreate it and its pods. Delete ' + variables.source +
+      'this DaemonSet is a copy, and Pinnace would recreate it and its pods. To stop them, delete ' + variables.source +
       ' instead. If that is gone, first detach the copy by removing its label projection.pinnace.dev/source-uid'
 ---
 apiVersion: admissionregistration.k8s.io/v1

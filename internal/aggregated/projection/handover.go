@@ -145,12 +145,14 @@ func (h *handover) moveLastApplied(source *appsv1.DaemonSet, behind bool) {
 
 // moveHelmOwnership lets the source's release upgrade to apps/v1. Unlike other tracking keys, these make no tool prune an object.
 func (h *handover) moveHelmOwnership(source *appsv1.DaemonSet) {
-	const name = "meta.helm.sh/release-name"
-	const namespace = "meta.helm.sh/release-namespace"
-	if source.Annotations[name] == "" || h.native.Annotations[name] != "" || cmp.Or(h.native.Labels[managedByLabel], "Helm") != "Helm" {
+	if source.Annotations[helmReleaseName] == "" {
 		return
 	}
-	copyAnnotation(h.native, source, name)
-	copyAnnotation(h.native, source, namespace)
+	copyAnnotation(h.native, source, helmResourcePolicy) // the copy's is from the move to the source, and not from the chart
+	if h.native.Annotations[helmReleaseName] != "" || cmp.Or(h.native.Labels[managedByLabel], "Helm") != "Helm" {
+		return
+	}
+	copyAnnotation(h.native, source, helmReleaseName)
+	copyAnnotation(h.native, source, helmReleaseNamespace)
 	metav1.SetMetaDataLabel(&h.native.ObjectMeta, managedByLabel, "Helm")
 }

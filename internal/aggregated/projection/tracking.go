@@ -14,7 +14,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-const managedByLabel = "app.kubernetes.io/managed-by"
+const (
+	managedByLabel       = "app.kubernetes.io/managed-by"
+	helmReleaseName      = "meta.helm.sh/release-name"
+	helmReleaseNamespace = "meta.helm.sh/release-namespace"
+	helmResourcePolicy   = "helm.sh/resource-policy"
+)
 
 // isTrackingKey reports whether deployment tools use this label or annotation key to find the objects that they should prune.
 func isTrackingKey(key string) bool {
@@ -41,9 +46,15 @@ func inDomain(key string, tools ...string) bool {
 // Helm, prune by their own inventory, so removing the tracking keys does not stop them.
 func preventsPruning(key string) bool {
 	return slices.Contains([]string{
-		"argocd.argoproj.io/sync-options", "helm.sh/resource-policy", "kapp.k14s.io/delete-strategy",
+		"argocd.argoproj.io/sync-options", helmResourcePolicy, "kapp.k14s.io/delete-strategy",
 		"kluctl.io/skip-delete", "kustomize.toolkit.fluxcd.io/prune",
 	}, key)
+}
+
+// helmWouldDelete reports whether the release that creates a source has the native DaemonSet, and is about to delete it.
+func helmWouldDelete(source, native *appsv1.DaemonSet) bool {
+	release := source.Annotations[helmReleaseName]
+	return release != "" && native.Annotations[helmReleaseName] == release && native.Annotations[helmResourcePolicy] != "keep"
 }
 
 // isClaim reports whether a key on a native DaemonSet says that a deployment tool manages it.

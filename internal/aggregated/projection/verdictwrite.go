@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -80,11 +81,15 @@ func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
 	if planned.problem != nil {
 		return v.tryBlockedWrite(ctx, w, planned)
 	}
+	takesOver := w.old.UID == "" && planned.native != nil && w.adopting
+	if takesOver && helmWouldDelete(w.source, planned.native) {
+		return v.nameTaken(w, planned.native)
+	}
 	result, err := v.dryRunWrite(ctx, cmp.Or(planned.next, planned.native))
 	if err != nil {
 		return err
 	}
-	if w.old.UID == "" && planned.native != nil && w.adopting {
+	if takesOver {
 		requestStateFrom(ctx).awaited.Store(w.source.Name, true)
 	}
 	return v.admitWrite(ctx, w, result, planned)
@@ -115,7 +120,7 @@ func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned pl
 			return err
 		}
 		if existing == nil {
-			return v.nameTaken(w.source, planned.native)
+			return v.nameTaken(w, planned.native)
 		}
 	} else {
 		warnNotProjected(ctx, planned.problem.message)
@@ -158,11 +163,18 @@ func (v verdict) admitWrite(ctx context.Context, w writeRequest, next *appsv1.Da
 }
 
 // nameTaken refuses a creation. A deployment tool would otherwise delete the native DaemonSet next, and stop all its pods.
-func (v verdict) nameTaken(source, native *appsv1.DaemonSet) error {
-	message := fmt.Sprintf(`the native DaemonSet %q already exists. To take it over with its pods, create this DaemonSet with the annotation %s: "true"; `+
-		"see docs/operations/daemonsets.md#move-an-installed-release", source.Name, adoptAnnotation)
+func (v verdict) nameTaken(w writeRequest, native *appsv1.DaemonSet) error {
+	var steps []string
+	if helmWouldDelete(w.source, native) {
+		steps = append(steps, fmt.Sprintf(`run "kubectl annotate -n %s ds/%s %s=keep"`, native.Namespace, native.Name, helmResourcePolicy))
+	}
+	if !w.adopting {
+		steps = append(steps, fmt.Sprintf(`give this DaemonSet the annotation %s: "true"`, adoptAnnotation))
+	}
+	message := fmt.Sprintf("the native DaemonSet %q already exists. To take it over with its pods, %s, and try again; "+
+		"see docs/operations/daemonsets.md#move-an-installed-release", native.Name, strings.Join(steps, ", "))
 	if native.DeletionTimestamp != nil {
-		message = fmt.Sprintf("object is being deleted: the native DaemonSet %q already exists", source.Name)
+		message = fmt.Sprintf("object is being deleted: the native DaemonSet %q already exists", native.Name)
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: http.StatusConflict, Reason: metav1.StatusReasonAlreadyExists, Message: message,

@@ -71,13 +71,13 @@ func testHelmReplacingNative(t *testing.T, source daemonSetRef) {
 	source.expectAbsent()
 	native.expect("agent:1", 1)
 
-	// Without helm.sh/resource-policy, Helm tries to delete the native DaemonSet, which is a copy by then.
+	// Helm would still delete the native DaemonSet after the adoption.
 	_, err := helm(t.Context(), source.cluster.Cluster, nil, "upgrade", source.name, "testdata/agent-chart", "--namespace=demo",
 		"--set=adopt=true,image=agent:1,group="+source.group)
-	if err == nil || !strings.Contains(err.Error(), "is a copy") {
-		t.Errorf("got error %v, want the refusal of the policy for copies", err)
+	if err == nil || !strings.Contains(err.Error(), "kubectl annotate -n demo ds/"+source.name+" helm.sh/resource-policy=keep") {
+		t.Errorf("got error %v, want the command that keeps the native DaemonSet", err)
 	}
-	source.awaitRollout()
+	source.expectAbsent()
 	native.expect("agent:1", 1)
 	source.expectPods(pods)
 }
@@ -114,6 +114,9 @@ func testHelmMovingRelease(t *testing.T, source daemonSetRef) {
 	source.cluster.kubectl(t, "", "delete", "-n=demo", "daemonsets."+source.group+"/"+source.name, "--cascade=orphan")
 	source.helm("rollback", source.name, "1", "--wait")
 	native.expectRunning("agent:1")
+	if policy, found := native.get().Annotations["helm.sh/resource-policy"]; found {
+		t.Errorf("the resource policy is still %q, so Helm would not prune the DaemonSet", policy)
+	}
 	if env := native.get().Spec.Template.Spec.Containers[0].Env; len(env) > 0 {
 		t.Errorf("the rollback left the variables %v", env)
 	}
