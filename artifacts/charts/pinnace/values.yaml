@@ -160,6 +160,18 @@ serviceMonitor:
   # A token in a Secret of this namespace, such as {credentials: {name: metrics-token, key: token}}. It replaces bearerTokenFile,
   # with which Prometheus sends its own token.
   authorization: {}
+# These need Prometheus to scrape Pinnace, as with serviceMonitor.enabled. See docs/operations/monitoring.md.
+monitoring:
+  # Creates a PrometheusRule for the Prometheus operator.
+  alerts:
+    enabled: false
+    # For the ruleSelector of your Prometheus, such as {release: kube-prometheus-stack}.
+    labels: {}
+  # Creates a ConfigMap with the label grafana_dashboard=1, for Grafana's sidecar.
+  dashboard:
+    enabled: false
+    labels: {}
+    annotations: {}
 
 # Labels for every object and pod, except volume claims, whose template is immutable. No selector uses them.
 commonLabels: {}

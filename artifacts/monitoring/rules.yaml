@@ -1,0 +1,1 @@
+../charts/pinnace/monitoring/rules.yaml
