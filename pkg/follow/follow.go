@@ -12,6 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/util/filesystem"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/files/reloadstatus"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
@@ -53,14 +54,21 @@ func (f *File) Run(ctx context.Context) {
 		return
 	}
 	logger := klog.FromContext(ctx).WithValues("file", f.Path)
+	reloadstatus.Loaded(f.Path)
+	defer reloadstatus.Forget(f.Path)
 	filesystem.WatchUntil(ctx, period, f.Path, func() {
-		switch changed, err := f.reload(ctx); {
+		changed, err := f.reload(ctx)
+		if err != nil {
+			reloadstatus.Failed(f.Path)
+		}
+		switch {
 		case ctx.Err() != nil:
 		case err != nil && f.Withdraw != nil:
 			logger.Error(err, "Failed to reload file; only its unchanged entries still apply")
 		case err != nil:
 			logger.Error(err, "Failed to reload file; keeping previous configuration")
 		case changed:
+			reloadstatus.Loaded(f.Path)
 			logger.Info("Reloaded file")
 		}
 	}, func(err error) {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/files/reloadstatus"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/pkg/follow"
 )
@@ -56,6 +57,10 @@ func (r *reloader) reload(ctx context.Context, _ []byte) error {
 			return fmt.Errorf("%w: %w", follow.ErrLater, err)
 		}
 		return err
+	}
+	// A new certificate fails to load until its key is written, and then loads without changing again.
+	for i := range r.files {
+		reloadstatus.Loaded(r.files[i].Path)
 	}
 	for _, listener := range r.listeners {
 		listener.Enqueue()
