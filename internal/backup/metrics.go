@@ -38,18 +38,29 @@ func RecordSuccess(dataDir string) error {
 // ExportMetrics exports the backup metrics of dataDir. Pass an interval of 0 if no backups are scheduled. If a process runs
 // several servers, only the last call takes effect.
 func ExportMetrics(dataDir string, interval time.Duration) {
-	registeredCollector().server.Store(&monitoredServer{dataDir, interval})
+	exportStatus(func() status {
+		out := status{interval: interval}
+		if info, err := os.Stat(stampPath(dataDir)); err == nil {
+			out.lastSuccess = info.ModTime().Unix()
+		}
+		return out
+	})
 }
 
-type monitoredServer struct {
-	dataDir  string
-	interval time.Duration
+// status has the values of the metrics. Times are in seconds since the epoch.
+type status struct {
+	lastSuccess int64
+	interval    time.Duration
+	// cronJobCreated is nil unless a CronJob makes the backups.
+	cronJobCreated *int64
 }
+
+func exportStatus(read func() status) { registeredCollector().read.Store(&read) }
 
 type collector struct {
 	metrics.BaseStableCollector
-	lastSuccess, interval *metrics.Desc
-	server                atomic.Pointer[monitoredServer]
+	lastSuccess, interval, cronJobCreated *metrics.Desc
+	read                                  atomic.Pointer[func() status]
 }
 
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
@@ -59,6 +70,8 @@ var registeredCollector = sync.OnceValue(func() *collector {
 			"Unix time of the last successful manual or scheduled backup, or 0 if there has been none.", nil, nil, metrics.ALPHA, ""),
 		interval: metrics.NewDesc("pinnace_backup_interval_seconds",
 			"Time between scheduled backups, or 0 if there is no schedule.", nil, nil, metrics.ALPHA, ""),
+		cronJobCreated: metrics.NewDesc("pinnace_backup_cronjob_created_timestamp_seconds",
+			"Unix time at which the CronJob in --backup-cronjob was created, or 0 if it cannot be read.", nil, nil, metrics.ALPHA, ""),
 	}
 	legacyregistry.CustomMustRegister(c)
 	prometheus.Unregister(c) // it was also added to the default registry, which etcd.Metrics gathers
@@ -69,18 +82,19 @@ var registeredCollector = sync.OnceValue(func() *collector {
 func (c *collector) DescribeWithStability(ch chan<- *metrics.Desc) {
 	ch <- c.lastSuccess
 	ch <- c.interval
+	ch <- c.cronJobCreated
 }
 
 // CollectWithStability implements metrics.StableCollector.
 func (c *collector) CollectWithStability(ch chan<- metrics.Metric) {
-	server := c.server.Load()
-	if server == nil {
+	read := c.read.Load()
+	if read == nil {
 		return
 	}
-	var last int64
-	if info, err := os.Stat(stampPath(server.dataDir)); err == nil {
-		last = info.ModTime().Unix()
+	current := (*read)()
+	ch <- metrics.NewLazyConstMetric(c.lastSuccess, metrics.GaugeValue, float64(current.lastSuccess))
+	ch <- metrics.NewLazyConstMetric(c.interval, metrics.GaugeValue, current.interval.Seconds())
+	if created := current.cronJobCreated; created != nil {
+		ch <- metrics.NewLazyConstMetric(c.cronJobCreated, metrics.GaugeValue, float64(*created))
 	}
-	ch <- metrics.NewLazyConstMetric(c.lastSuccess, metrics.GaugeValue, float64(last))
-	ch <- metrics.NewLazyConstMetric(c.interval, metrics.GaugeValue, server.interval.Seconds())
 }

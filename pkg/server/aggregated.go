@@ -18,6 +18,7 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
+	batchv1client "k8s.io/client-go/kubernetes/typed/batch/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -28,6 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
+	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/controllermanager"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
@@ -197,6 +199,9 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	if err := m.addSigners(ctx, auth); err != nil {
 		return err
 	}
+	if err := m.addBackupMetrics(); err != nil {
+		return err
+	}
 	openapi.ClaimOnlyOwnKinds(config, m.Served)
 
 	m.proxied = true
@@ -218,6 +223,23 @@ func (m aggregatedMode) configure(ctx context.Context, _ kubernetes.Interface) e
 	if o.SecureServing.ServerCert.CertKey.CertFile != "" {
 		localca.ExportServingExpiry(config.SecureServing.Cert)
 	}
+	return nil
+}
+
+// addBackupMetrics reports on the CronJob in --backup-cronjob, if that is set.
+func (m aggregatedMode) addBackupMetrics() error {
+	o := m.options.Cluster
+	if o.BackupCronJob == "" {
+		return nil
+	}
+	client, err := batchv1client.NewForConfig(m.cluster)
+	if err != nil {
+		return fmt.Errorf("--kubeconfig: %w", err)
+	}
+	namespace, _ := o.ServiceName()
+	m.tasks = append(m.tasks, func(ctx context.Context) {
+		backup.ExportCronJobMetrics(ctx, client.CronJobs(namespace), o.BackupCronJob)
+	})
 	return nil
 }
 

@@ -33,6 +33,9 @@ func (b *Backup) addFlags(flags *pflag.FlagSet) {
 }
 
 func (b *Backup) validate(o *Options) []error {
+	if o.Cluster != nil && o.Cluster.BackupCronJob != "" && o.NeedsDataDir() {
+		return []error{errors.New("--backup-cronjob requires --etcd-servers: with embedded etcd, use --backup-dir")}
+	}
 	if b.Dir == "" {
 		if *b != newBackup() && *b != (Backup{}) {
 			return []error{errors.New("--backup-interval and --backup-retention require --backup-dir")}

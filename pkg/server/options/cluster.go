@@ -43,6 +43,8 @@ type Cluster struct {
 	// ServingSecret names the Secret, in the Service's namespace, that stores the generated serving certificate. It is
 	// unused with --tls-cert-file.
 	ServingSecret string
+	// BackupCronJob names the CronJob, in the Service's namespace, that the backup metrics describe. It may be empty.
+	BackupCronJob string
 	// AnyProxy allows any certificate from the front proxy CA to assert an identity if the cluster's
 	// requestheader-allowed-names is empty.
 	AnyProxy bool
@@ -100,6 +102,8 @@ func (c *Cluster) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&c.ServingSecret, "serving-secret", c.ServingSecret,
 		"Secret that stores the serving certificate and its CA. It is in the namespace of --service. "+
 			"Not used with --tls-cert-file.")
+	flags.StringVar(&c.BackupCronJob, "backup-cronjob", c.BackupCronJob,
+		"CronJob that backs up the server, for the backup metrics. It is in the namespace of --service. Requires --etcd-servers.")
 	flags.BoolVar(&c.AnyProxy, "allow-any-proxy-name", c.AnyProxy,
 		"If true, and the cluster's requestheader-allowed-names is empty, allow any client certificate "+
 			"signed by the front proxy CA to assert a user identity.")
@@ -119,6 +123,9 @@ func (c *Cluster) validate() []error {
 	}
 	if len(validation.NameIsDNSSubdomain(c.ServingSecret, false)) > 0 {
 		errs = append(errs, fmt.Errorf("--serving-secret %q is not a valid Secret name", c.ServingSecret))
+	}
+	if c.BackupCronJob != "" && len(validation.NameIsDNSSubdomain(c.BackupCronJob, false)) > 0 {
+		errs = append(errs, fmt.Errorf("--backup-cronjob %q is not a valid CronJob name", c.BackupCronJob))
 	}
 	return append(errs, c.validateDelegation()...)
 }

@@ -51,6 +51,9 @@
 - {{ print "--daemonset-exempt-webhooks=" (join "," .) | quote }}
 {{- end }}
 {{- end }}
+{{- if (.Values.backup).schedule }}
+- --backup-cronjob=pinnace-backup
+{{- end }}
 {{- with .Values.certificateRecordRetention }}
 - --certificate-record-retention={{ . }}
 {{- end }}
