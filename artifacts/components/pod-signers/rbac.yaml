@@ -38,3 +38,59 @@ subjects:
 - kind: ServiceAccount
   name: pinnace
   namespace: pinnace-system
+---
+# The server records the pods that it has denied a certificate, and reads them to learn when they are gone.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: pinnace:denied-pods
+  labels:
+    app.kubernetes.io/name: pinnace
+rules:
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: pinnace:denied-pods
+  labels:
+    app.kubernetes.io/name: pinnace
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: pinnace:denied-pods
+subjects:
+- kind: ServiceAccount
+  name: pinnace
+  namespace: pinnace-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: pinnace:denied-pods-record
+  namespace: pinnace-system
+  labels:
+    app.kubernetes.io/name: pinnace
+rules:
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [pinnace-denied-pods]
+  verbs: [get, create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: pinnace:denied-pods-record
+  namespace: pinnace-system
+  labels:
+    app.kubernetes.io/name: pinnace
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: pinnace:denied-pods-record
+subjects:
+- kind: ServiceAccount
+  name: pinnace
+  namespace: pinnace-system

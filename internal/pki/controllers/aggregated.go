@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -78,6 +79,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 		return nil, err
 	}
 	pods := podsigner.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
+	pods.Service = types.NamespacedName{Namespace: c.Namespace, Name: c.Service}
 	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation}
 	if !c.isTakeover() {
 		native, err := c.newNativeSigner(host, signers)

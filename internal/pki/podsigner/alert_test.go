@@ -23,7 +23,7 @@ func TestListErrorsAreCounted(t *testing.T) {
 	host, signer := fake.NewClientset(), &signing.PodSigner{}
 	host.PrependReactor("list", "*", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("forbidden") })
 	attempts().Reset()
-	go signRequests(t.Context(), host, signer)
+	go newInformer(host, []string{signer.Name()}).RunWithContext(t.Context())
 	require.Until(t, "the error to be counted", func() bool {
 		count, err := testutil.GetCounterMetricValue(attempts().WithLabelValues(signer.Name(), resultError))
 		require.NoError(t, err)

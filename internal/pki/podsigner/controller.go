@@ -17,8 +17,10 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
@@ -39,6 +41,8 @@ const (
 type Controller struct {
 	// Client connects to the host cluster.
 	Client kubernetes.Interface
+	// Service is the server's Service, which locates the record of denied pods.
+	Service types.NamespacedName
 	// Signers returns the current configuration, and Changed is signaled after each reload.
 	Signers func() *signing.Signers
 	Changed <-chan struct{}
@@ -52,8 +56,8 @@ func (c Controller) Run(ctx context.Context) {
 		// Restart all signers after a configuration reload. At startup, a signer publishes its CA before it signs any request.
 		configCtx, cancel := context.WithCancel(ctx)
 		var wg sync.WaitGroup
-		for _, signer := range c.Signers().PodSigners() {
-			wg.Go(func() { c.serve(configCtx, signer) })
+		if signers := c.Signers().PodSigners(); len(signers) > 0 {
+			wg.Go(func() { c.serveAll(configCtx, signers) })
 		}
 		select {
 		case <-ctx.Done():
@@ -64,33 +68,47 @@ func (c Controller) Run(ctx context.Context) {
 	}
 }
 
-func (c Controller) serve(ctx context.Context, signer *signing.PodSigner) {
+func (c Controller) serveAll(ctx context.Context, signers []*signing.PodSigner) {
+	var names []string
+	for _, signer := range signers {
+		names = append(names, signer.Name())
+		initMetrics(signer.Name())
+	}
+	if !retry(ctx, c.checkHostAPIs, names...) {
+		return
+	}
+	requests := newInformer(c.Client, names)
+	var wg sync.WaitGroup
+	for _, signer := range signers {
+		wg.Go(func() { c.serve(ctx, signer, requests) })
+	}
+	wg.Go(func() { newMonitor(c.Client, c.Service, names).run(ctx, requests) })
+	requests.RunWithContext(ctx)
+	wg.Wait()
+}
+
+func (c Controller) serve(ctx context.Context, signer *signing.PodSigner, requests cache.SharedIndexInformer) {
 	logger := klog.FromContext(ctx).WithValues("signer", signer.Name())
 	ctx = klog.NewContext(ctx, logger)
-	initMetrics(signer.Name())
-	if !c.prepare(ctx, signer) {
+	if !retry(ctx, func(ctx context.Context) error { return c.publish(ctx, signer) }, signer.Name()) {
 		return
 	}
 	logger.Info("Signing PodCertificateRequests", "clusterTrustBundle", bundleName(signer))
 	var wg sync.WaitGroup
 	wg.Go(func() { c.keepPublished(ctx, signer) })
-	signRequests(ctx, c.Client, signer)
+	signRequests(ctx, c.Client, signer, requests)
 	wg.Wait()
 }
 
-// prepare retries until the host cluster serves the required APIs and the signer's ClusterTrustBundle is published. It returns
-// false if ctx is done first.
-func (c Controller) prepare(ctx context.Context, signer *signing.PodSigner) bool {
+// retry repeats a step without which the named signers cannot issue, until it succeeds. It returns false if ctx is done first.
+func retry(ctx context.Context, step func(context.Context) error, signers ...string) bool {
 	var logged string
 	for delay := minRetry; ; delay = min(2*delay, maxRetry) {
-		err := c.checkHostAPIs(ctx)
-		if err == nil {
-			err = c.publish(ctx, signer)
-		}
+		err := step(ctx)
 		if err == nil || ctx.Err() != nil {
 			return err == nil
 		}
-		countAttempt(signer.Name(), resultError)
+		countError(signers)
 		if err.Error() != logged {
 			logged = err.Error()
 			klog.FromContext(ctx).Error(err, "Cannot issue pod certificates; retrying. CSRs are not affected")

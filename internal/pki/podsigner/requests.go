@@ -14,14 +14,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
-	certificatesinformers "k8s.io/client-go/informers/certificates/v1"
 	"k8s.io/client-go/kubernetes"
 	certificateslisters "k8s.io/client-go/listers/certificates/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/poddenials"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -34,21 +33,12 @@ type requestSigner struct {
 	queue  workqueue.TypedRateLimitingInterface[cache.ObjectName]
 }
 
-func signRequests(ctx context.Context, client kubernetes.Interface, signer *signing.PodSigner) {
-	informer := certificatesinformers.NewFilteredPodCertificateRequestInformer(client, metav1.NamespaceAll, 0, nil, func(o *metav1.ListOptions) {
-		o.FieldSelector = fields.OneTermEqualSelector("spec.signerName", signer.Name()).String()
-	})
+func signRequests(ctx context.Context, client kubernetes.Interface, signer *signing.PodSigner, informer cache.SharedIndexInformer) {
 	s := requestSigner{
 		client: client, signer: signer, lister: certificateslisters.NewPodCertificateRequestLister(informer.GetIndexer()),
 		queue: workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetry, maxRetry)),
 	}
-	// The errors below are ignored, because these calls fail only if the informer has already been started.
-	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, reflector *cache.Reflector, err error) {
-		if ctx.Err() == nil && !apierrors.IsResourceExpired(err) {
-			countAttempt(signer.Name(), resultError)
-		}
-		cache.DefaultWatchErrorHandler(ctx, reflector, err)
-	})
+	// This fails only if the informer has stopped, and then ctx is done.
 	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: s.enqueue, UpdateFunc: func(_, updated any) { s.enqueue(updated) }})
 	var wg sync.WaitGroup
 	for range workers {
@@ -57,23 +47,19 @@ func signRequests(ctx context.Context, client kubernetes.Interface, signer *sign
 			}
 		})
 	}
-	informer.RunWithContext(ctx)
+	<-ctx.Done()
 	s.queue.ShutDown()
 	wg.Wait()
 }
 
 func (s requestSigner) enqueue(object any) {
-	if request, ok := object.(*certificatesv1.PodCertificateRequest); ok && isPending(request) {
+	if request, ok := object.(*certificatesv1.PodCertificateRequest); ok && s.awaits(request) {
 		s.queue.Add(cache.MetaObjectToName(request))
 	}
 }
 
-func isPending(request *certificatesv1.PodCertificateRequest) bool {
-	has := func(conditionType string) bool {
-		return meta.IsStatusConditionTrue(request.Status.Conditions, conditionType)
-	}
-	return !has(certificatesv1.PodCertificateRequestConditionTypeIssued) && !has(certificatesv1.PodCertificateRequestConditionTypeDenied) &&
-		!has(certificatesv1.PodCertificateRequestConditionTypeFailed)
+func (s requestSigner) awaits(request *certificatesv1.PodCertificateRequest) bool {
+	return request.Spec.SignerName == s.signer.Name() && poddenials.IsPending(request)
 }
 
 func (s requestSigner) processNext(ctx context.Context) bool {
@@ -100,7 +86,7 @@ func (s requestSigner) processNext(ctx context.Context) bool {
 // Failed condition, because the kubelet does not retry a failed request.
 func (s requestSigner) sync(ctx context.Context, name cache.ObjectName) error {
 	request, err := s.lister.PodCertificateRequests(name.Namespace).Get(name.Name)
-	if err != nil || !isPending(request) {
+	if err != nil || !s.awaits(request) {
 		return err
 	}
 	request = request.DeepCopy()
