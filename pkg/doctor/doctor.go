@@ -67,6 +67,8 @@ func newReport(service string, findings []Finding) Report {
 type Config struct {
 	// Service is the Service through which kube-apiserver reaches Pinnace.
 	Service types.NamespacedName
+	// FindService looks for a Service of that name in other namespaces, if no APIService points to Service.
+	FindService bool
 	// ServingSecret is the name of the Secret that holds the serving certificate, in the Service's namespace.
 	ServingSecret string
 	// GroupSuffix is the server's --api-group-suffix. If empty, it is inferred from the APIServices that point to the Service.
@@ -94,6 +96,7 @@ type check struct {
 func checks() []check {
 	return []check{
 		{"host", hostReadiness},
+		{"registration", findHelmRelease},
 		{"takeover", takeover},
 		{"registration", registration},
 		{"availability", availability},
@@ -115,6 +118,7 @@ func checks() []check {
 		{"grants", grants},
 		{"signing", signing},
 		{"native-csrs", nativeCSRs},
+		{"pod-certificates", podCertificates},
 		{"daemonsets", projectedDaemonSets},
 		{"clock", clocks},
 		{"namespaces", namespaces},
@@ -127,7 +131,10 @@ func checks() []check {
 func Examine(ctx context.Context, clients Clients, config Config) Report {
 	insp := &inspection{Clients: clients, Config: config}
 	out := check{"cluster", cluster}.do(ctx, insp)
-	if out[0].Status == Problem {
+	if out[0].Status != Problem && config.FindService && !insp.standalone {
+		out = append(out, check{"registration", findService}.do(ctx, insp)...)
+	}
+	if out[len(out)-1].Status == Problem {
 		return newReport(config.Service.String(), out)
 	}
 	remaining := checks()
@@ -137,7 +144,7 @@ func Examine(ctx context.Context, clients Clients, config Config) Report {
 	for _, c := range remaining {
 		out = append(out, c.do(ctx, insp)...)
 	}
-	return newReport(config.Service.String(), out)
+	return newReport(insp.Service.String(), out)
 }
 
 func (c check) do(ctx context.Context, insp *inspection) []Finding {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,6 +47,13 @@ func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
 	switch ready := etcdMembers - len(out); {
 	case ready == etcdMembers:
 		return []Finding{{Status: OK, Message: fmt.Sprintf("all %d members of the bundled etcd are ready", ready)}}, nil
+	case insp.etcdIsForming(ctx, pods):
+		for i := range out {
+			out[i].Status = Warning
+		}
+		return slices.Insert(out, 0, Finding{
+			Status: Warning, Message: fmt.Sprintf("%s: %d of %d are ready", etcdJoining, ready, etcdMembers), Remedy: "try again in a minute",
+		}), nil
 	case ready > etcdMembers/2:
 		out[0].Message = "etcd is degraded, and loses its quorum if another member fails: " + out[0].Message
 		return out, nil
@@ -55,6 +63,32 @@ func bundledEtcd(ctx context.Context, insp *inspection) ([]Finding, error) {
 			Remedy: "bring the members back, and delete no volume, because it may hold the only copy of the data; see docs/operations/etcd.md",
 		}), nil
 	}
+}
+
+const (
+	etcdJoining = "the members of the bundled etcd are joining"
+	// etcdFormingTime is how long a new etcd can take to get its volumes and images, and to form a cluster.
+	etcdFormingTime = 3 * time.Minute
+	// installTime is how long it can take to create the objects of an installation.
+	installTime = 30 * time.Second
+)
+
+// etcdIsForming reports whether the installation is new, and etcd has its first pods, of which none has failed.
+func (insp *inspection) etcdIsForming(ctx context.Context, members []corev1.Pod) bool {
+	service, err := insp.service(ctx)
+	if err != nil || len(members) != etcdMembers || time.Since(service.CreationTimestamp.Time)+insp.clockOffset > etcdFormingTime {
+		return false
+	}
+	hasFailed := func(c corev1.ContainerStatus) bool {
+		if waiting := c.State.Waiting; waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing" {
+			return true
+		}
+		return c.RestartCount > 0 || (c.State.Terminated != nil && c.State.Terminated.ExitCode != 0)
+	}
+	return !slices.ContainsFunc(members, func(pod corev1.Pod) bool {
+		replaced := pod.DeletionTimestamp != nil || pod.CreationTimestamp.Sub(service.CreationTimestamp.Time).Abs() > installTime
+		return replaced || slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), hasFailed)
+	})
 }
 
 func (insp *inspection) etcdPods(ctx context.Context) ([]corev1.Pod, error) {

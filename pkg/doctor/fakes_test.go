@@ -40,8 +40,9 @@ type fakeCluster struct {
 	// refuse injects errors into requests of the typed client.
 	refuse func(verb, resource string) error
 	// forbidden is the permission that SubjectAccessReviews deny, as "RESOURCE" or "VERB RESOURCE". All others are allowed.
-	forbidden string
-	server    *doctor.Server
+	forbidden   string
+	server      *doctor.Server
+	findService bool
 }
 
 func (fc *fakeCluster) Get(_ context.Context, path string) (*doctor.Response, error) {
@@ -79,7 +80,7 @@ func (fc *fakeCluster) report(t *testing.T) string {
 		return true, review, nil
 	})
 	config := doctor.Config{Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: waitTimeout}
-	config.Server = fc.server
+	config.Server, config.FindService = fc.server, fc.findService
 	var out strings.Builder
 	doctor.Examine(t.Context(), doctor.Clients{Kube: client, Paths: fc}, config).Print(&out, 0)
 	return out.String()

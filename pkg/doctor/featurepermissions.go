@@ -16,8 +16,12 @@ import (
 )
 
 // featureRemedy names the chart value and the kustomize component that grant the permissions of a feature.
-func featureRemedy(value, component string) string {
-	return "upgrade the Helm release with " + value + ", or adapt and apply the RBAC rules of artifacts/components/" + component
+func (insp *inspection) featureRemedy(value, component string) string {
+	upgrade := "upgrade the Helm release with " + value
+	if insp.release != "" {
+		return upgrade
+	}
+	return upgrade + ", or adapt and apply the RBAC rules of artifacts/components/" + component
 }
 
 // leasePermissions returns the permissions for the leader election of the named controllers.
@@ -44,7 +48,7 @@ func (insp *inspection) projectionRequirements(ctx context.Context, pod serverPo
 	if len(namespaces) == 0 {
 		return nil
 	}
-	remedy := featureRemedy("the namespaces in daemonSetNamespaces", "daemonsets")
+	remedy := insp.featureRemedy("the namespaces in daemonSetNamespaces", "daemonsets")
 	copies := requirement{impact: "renamed DaemonSets run no pods there", remedy: remedy}
 	events := requirement{impact: "it cannot record Events for DaemonSets", status: Warning, remedy: remedy}
 	deleted := requirement{
@@ -78,7 +82,7 @@ func (insp *inspection) projectionRequirements(ctx context.Context, pod serverPo
 
 // signerRequirements returns the permissions that --signers-config needs.
 func (insp *inspection) signerRequirements(ctx context.Context, pod serverPod) []requirement {
-	remedy := featureRemedy("the configuration in signersConfig", "signers")
+	remedy := insp.featureRemedy("the configuration in signersConfig", "signers")
 	var out []requirement
 	if pod.flag("--signers-config") != "" {
 		out = []requirement{
@@ -99,7 +103,7 @@ func (insp *inspection) signerRequirements(ctx context.Context, pod serverPod) [
 	if len(content) == 0 || err != nil {
 		// The CertificateAuthorities show only a part of the configuration.
 		inEffect, _ := insp.renamedSigners(ctx)
-		return append(out, nativeRequirements(inEffect)...)
+		return append(out, insp.nativeRequirements(inEffect)...)
 	}
 	generated := requirement{impact: "it cannot store its CAs, and does not start", remedy: remedy}
 	provided := requirement{impact: "it cannot keep a copy of an intermediate CA for a rotation", status: Warning, remedy: remedy}
@@ -111,7 +115,7 @@ func (insp *inspection) signerRequirements(ctx context.Context, pod serverPod) [
 			generated.needs = append(generated.needs, secret)
 		}
 	}
-	out = append(out, generated, provided, podSignerRequirement(config.PodSigners))
+	out = append(out, generated, provided, insp.podSignerRequirement(config.PodSigners), insp.deniedPodsRequirement(config.PodSigners))
 	if pod.flag("--api-group-suffix") == "" {
 		return out // in a takeover, the native CSRs are the server's own
 	}
@@ -121,17 +125,17 @@ func (insp *inspection) signerRequirements(ctx context.Context, pod serverPod) [
 			name: s.SignerName, authority: s.Authority, native: s.NativeRequests, approves: len(s.Approval) > 0,
 		})
 	}
-	return slices.Concat(out, nativeRequirements(configured))
+	return slices.Concat(out, insp.nativeRequirements(configured))
 }
 
-func podSignerRequirement(podSigners []signers.PodSigner) requirement {
+func (insp *inspection) podSignerRequirement(podSigners []signers.PodSigner) requirement {
 	if len(podSigners) == 0 {
 		return requirement{}
 	}
 	const requests = "podcertificaterequests"
 	out := requirement{
 		needs:  []permission{nativePermission(requests, "", "", "list", "watch"), nativePermission(requests, "status", "", "update")},
-		impact: "its pod signers issue no certificates", remedy: featureRemedy("the signer in signersConfig", "pod-signers"),
+		impact: "its pod signers issue no certificates", remedy: insp.featureRemedy("the signer in signersConfig", "pod-signers"),
 	}
 	for _, s := range podSigners {
 		out.needs = append(out.needs,
@@ -139,4 +143,30 @@ func podSignerRequirement(podSigners []signers.PodSigner) requirement {
 			bundlePermission(s.SignerName, s.Authority))
 	}
 	return out
+}
+
+func (insp *inspection) deniedPodsRequirement(podSigners []signers.PodSigner) requirement {
+	if len(podSigners) == 0 {
+		return requirement{}
+	}
+	return requirement{
+		needs: []permission{
+			{resource: "pods", verbs: []string{"get"}},
+			{resource: "configmaps", namespace: insp.Service.Namespace, name: insp.denialRecord().Name(), verbs: []string{"get", "create", "patch"}},
+		},
+		impact: "it cannot keep track of the pods that it has denied a certificate", status: Warning,
+		remedy: insp.featureRemedy("the signer in signersConfig", "pod-signers"),
+	}
+}
+
+// backupRequirements returns the permission that --backup-cronjob needs.
+func (insp *inspection) backupRequirements(pod serverPod) []requirement {
+	name := pod.flag("--backup-cronjob")
+	if name == "" {
+		return nil
+	}
+	return []requirement{{
+		needs:  []permission{{group: "batch", resource: "cronjobs", namespace: insp.Service.Namespace, name: name, verbs: []string{"get"}}},
+		impact: "its metrics show no backups", status: Warning, remedy: "grant the permission, as the chart's backup.schedule does",
+	}}
 }

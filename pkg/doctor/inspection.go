@@ -33,6 +33,8 @@ type inspection struct {
 	// standalone is true if the kubeconfig is for a standalone server instead of a cluster.
 	standalone bool
 	all        []apiService
+	// release is the name of the Helm release, or "" if Helm does not manage the installation.
+	release string
 	// The permissions check sets these. account is Pinnace's service account, as NAMESPACE:NAME, or "" if it is unknown.
 	// nativeDenied is true if that account may not serve native CSRs.
 	account      string

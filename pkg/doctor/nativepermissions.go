@@ -24,11 +24,11 @@ func bundlePermission(signerName, authority string) permission {
 }
 
 // nativeRequirements returns the permissions that the signers with nativeRequests need in the host cluster.
-func nativeRequirements(configured []configuredSigner) []requirement {
+func (insp *inspection) nativeRequirements(configured []configuredSigner) []requirement {
 	if len(nativeSignerNames(configured)) == 0 {
 		return nil
 	}
-	remedy := featureRemedy("the signer in signersConfig", "native-signers")
+	remedy := insp.featureRemedy("the signer in signersConfig", "native-signers")
 	serve := requirement{
 		needs:  []permission{nativePermission(csrResource, "", "", "list", "watch"), nativePermission(csrResource, "status", "", "update")},
 		impact: "its signers with nativeRequests cannot serve the cluster's CSRs", native: true, remedy: remedy,

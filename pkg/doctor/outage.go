@@ -58,6 +58,9 @@ func (insp *inspection) unreadyCause(ctx context.Context, unready []corev1.Pod) 
 	members, _ := insp.etcdPods(ctx)
 	ready := slices.DeleteFunc(activePods(members), func(pod corev1.Pod) bool { return !isReady(pod) })
 	if len(members) > 0 && len(ready) <= etcdMembers/2 {
+		if insp.etcdIsForming(ctx, members) {
+			return cause{what: etcdJoining, remedy: "try again in a minute"}
+		}
 		return cause{what: "the bundled etcd has no quorum", remedy: "see the etcd check"}
 	}
 	i := slices.IndexFunc(unready, func(pod corev1.Pod) bool { return pod.Status.Phase == corev1.PodRunning })

@@ -25,6 +25,8 @@ type requirement struct {
 	// native is true if the permissions are for serving the host's CSRs.
 	native          bool
 	remedy, command string
+	// optional is true if a value of the chart grants the permissions. The remedy then also suits a Helm release.
+	optional bool
 }
 
 // These are the kubectl apply arguments for Pinnace's RBAC manifests.
@@ -149,9 +151,11 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 	serving, servingErr := insp.servingRequirements(ctx, account, pod.flag("--tls-cert-file") != "")
 	var out []Finding
 	checked := 0
-	for _, d := range slices.Concat(
-		baseRequirements(account), insp.leaderElection(account), serving, insp.projectionRequirements(ctx, pod), insp.signerRequirements(ctx, pod),
-	) {
+	features := slices.Concat(insp.projectionRequirements(ctx, pod), insp.signerRequirements(ctx, pod), insp.backupRequirements(pod))
+	for i := range features {
+		features[i].optional = true
+	}
+	for _, d := range slices.Concat(baseRequirements(account), insp.leaderElection(account), serving, features) {
 		for _, n := range d.needs {
 			checked += len(n.verbs)
 		}
@@ -161,10 +165,14 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 		}
 		if len(denied) > 0 && (!d.minor || len(out) == 0) {
 			insp.nativeDenied = insp.nativeDenied || d.native
-			out = append(out, Finding{
+			helmRemedy := restoreRelease
+			if d.optional {
+				helmRemedy = d.remedy
+			}
+			out = append(out, insp.withHelm(Finding{
 				Status: cmp.Or(d.status, Problem), Message: fmt.Sprintf("service account %s may not %s: %s", account, denied, d.impact),
 				Remedy: d.remedy, Command: d.command,
-			})
+			}, helmRemedy))
 		}
 	}
 	if len(out) == 0 {

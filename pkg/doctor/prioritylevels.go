@@ -59,7 +59,7 @@ func priorityLevels(ctx context.Context, insp *inspection) ([]Finding, error) {
 		finding.Remedy += " of artifacts/components/priority-levels, adapted to that account"
 		finding.Command = ""
 	}
-	return []Finding{finding}, nil
+	return []Finding{insp.withHelm(finding, "install the levels", "--set=priorityLevels.enabled=true")}, nil
 }
 
 // separates reports whether a FlowSchema moves the account's writes of a resource out of the levels in which its clients wait.

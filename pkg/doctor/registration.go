@@ -69,11 +69,11 @@ func missingPKI(insp *inspection, pki group, groups []group, all []apiService) [
 	if groups[i].native() {
 		component = "takeover"
 	}
-	return []Finding{{
+	return []Finding{insp.withHelm(Finding{
 		Status:  Warning,
 		Message: fmt.Sprintf("there is no APIService %s, so clients cannot list or revoke certificates, or rotate a CA", pki.apiService()),
 		Remedy:  "upgrade the Helm release, or apply your overlay again with the current artifacts/components/" + component,
-	}}
+	}, restoreRelease)}
 }
 
 // autoManaged warns about APIServices that point to Pinnace but still have kube-apiserver's "automanaged" label. kube-apiserver
@@ -102,11 +102,11 @@ func summarizeRegistration(insp *inspection, here, missing, taken []string) []Fi
 	case len(here) > 0:
 		out = append(out, Finding{Status: OK, Message: fmt.Sprintf("Service %s is registered for %s", insp.Service, joinNames(here))})
 	case len(missing) == 0 && len(taken) > 0:
-		out = append(out, Finding{
+		out = append(out, insp.withHelm(Finding{
 			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", joinNames(taken), insp.Service),
 			Remedy:  "set --service if Pinnace uses another Service, or install it with renamed groups",
 			Command: "kubectl apply -k artifacts/overlays/renamed",
-		})
+		}, restoreRelease))
 	}
 	if len(missing) > 0 {
 		finding := Finding{
@@ -120,7 +120,7 @@ func summarizeRegistration(insp *inspection, here, missing, taken []string) []Fi
 			}
 			finding.Status, finding.Message = Warning, fmt.Sprintf("there is no APIService %s, so the %s is not served", strings.Join(missing, " and no "), unserved)
 		}
-		out = append(out, finding)
+		out = append(out, insp.withHelm(finding, restoreRelease))
 	}
 	return out
 }

@@ -27,6 +27,7 @@ type doctorFlags struct {
 	kubeconfig, context, service, secret, suffix, output string
 	timeout                                              time.Duration
 	server                                               *doctor.Server
+	findService                                          bool
 }
 
 func newDoctor(o Options) *cobra.Command {
@@ -46,8 +47,9 @@ other than cluster administrators need these permissions:
 
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
             namespaces, FlowSchemas, admission policies and their bindings,
+            PodCertificateRequests, ClusterTrustBundles,
             and Pinnace's resources, with any native copies of them
-    get     Pinnace's Service, Secrets and signer ConfigMap, the backup CronJob
+    get     Pinnace's Service, Secrets and ConfigMaps, the backup CronJob
             and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, those
             copies, and the ConfigMap
             kube-system/extension-apiserver-authentication
@@ -57,14 +59,17 @@ The exit status is 0 if there are no problems, 1 if there are, and 2 for an
 invalid command line.`,
 		Example: "  pinnace doctor --kubeconfig=cluster.kubeconfig",
 		Args:    noArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return flags.run(cmd.Context(), cmd.OutOrStdout()) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			flags.findService = !cmd.Flags().Changed("service")
+			return flags.run(cmd.Context(), cmd.OutOrStdout())
+		},
 	}
 	set := command.Flags()
 	set.StringVar(&flags.kubeconfig, "kubeconfig", "",
 		"Kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
 	set.StringVar(&flags.context, "context", "", "The kubeconfig context to use.")
 	set.StringVar(&flags.service, "service", flags.service,
-		"The server's --service, as namespace/name.")
+		"The server's --service, as namespace/name. If it is not set, the namespace is detected from the APIServices.")
 	set.StringVar(&flags.secret, "serving-secret", flags.secret,
 		"The server's --serving-secret.")
 	set.StringVar(&flags.suffix, "api-group-suffix", "",
@@ -117,7 +122,7 @@ func (f doctorFlags) config() (doctor.Config, error) {
 	}
 	return doctor.Config{
 		Service: service, ServingSecret: f.secret, GroupSuffix: f.suffix, Timeout: f.timeout,
-		Server: f.server,
+		Server: f.server, FindService: f.findService,
 	}, errors.Join(errs...)
 }
 
