@@ -257,8 +257,8 @@ tests:
       exp_annotations:
         summary: hourly (pinnace) was last backed up 1h 46m 0s ago.
         description: >-
-          With --backup-dir, search the server log for "Scheduled backup failed". Otherwise check the job that runs "pinnace backup".
-          See docs/operations/backup-restore.md#schedule-backups.
+          With --backup-dir, search the server log for "Scheduled backup failed". With the chart's CronJob, run "pinnace doctor".
+          Otherwise check the job that runs "pinnace backup". See docs/operations/backup-restore.md#schedule-backups.
 
 - name: a stuck DaemonSet alerts across a change of leader, and a short conflict does not
   interval: 1m
@@ -277,3 +277,39 @@ tests:
           Their pods may not match their manifests. "pinnace doctor" names them.
           See docs/operations/daemonsets.md#find-out-why-a-daemonset-is-not-projected.
   - {eval_time: 20m, alertname: PinnaceDaemonSetNotProjected, exp_alerts: []}
+
+- name: a CronJob that is missing or has never succeeded is overdue, and a new one is not
+  interval: 4m
+  input_series:
+  - {series: 'pinnace_backup_last_success_timestamp_seconds{job="pinnace", instance="new"}', values: '0x40'}
+  - {series: 'pinnace_backup_interval_seconds{job="pinnace", instance="new"}', values: '3600x40'}
+  - {series: 'pinnace_backup_cronjob_created_timestamp_seconds{job="pinnace", instance="new"}', values: '1800x40'}
+  - {series: 'pinnace_backup_last_success_timestamp_seconds{job="pinnace", instance="missing"}', values: '0x40'}
+  - {series: 'pinnace_backup_interval_seconds{job="pinnace", instance="missing"}', values: '0x40'}
+  - {series: 'pinnace_backup_cronjob_created_timestamp_seconds{job="pinnace", instance="missing"}', values: '0x40'}
+  promql_expr_test:
+  - eval_time: 130m
+    expr: count by (instance) (ALERTS{alertname="PinnaceBackupOverdue", alertstate="firing"})
+    exp_samples: [{labels: '{instance="missing"}', value: 1}]
+  - eval_time: 140m
+    expr: count by (instance) (ALERTS{alertname="PinnaceBackupOverdue", alertstate="firing"})
+    exp_samples: [{labels: '{instance="missing"}', value: 1}, {labels: '{instance="new"}', value: 1}]
+
+- name: pods without a certificate and a failed reload fire if they last, also across a change of leader
+  interval: 30s
+  input_series:
+  - {series: 'up{job="pinnace", instance="a"}', values: '1x20'}
+  - {series: 'pinnace_pods_without_certificate{job="pinnace", instance="a", signer="example.com/pods", state="denied"}', values: '1x4 stale'}
+  - {series: 'pinnace_pods_without_certificate{job="pinnace", instance="b", signer="example.com/pods", state="denied"}', values: '_x7 1x12'}
+  - {series: 'pinnace_pods_without_certificate{job="pinnace", instance="a", signer="other", state="waiting"}', values: '2x4 0 0 2x12'}
+  - {series: 'pinnace_pods_without_certificate{job="pinnace", instance="a", signer="example.com/pods", state="waiting"}', values: '9 9 0x18'}
+  - {series: 'pinnace_file_reload_failed{job="pinnace", instance="a", file="signers.yaml"}', values: '1x20'}
+  - {series: 'pinnace_file_reload_failed{job="pinnace", instance="a", file="tls.crt"}', values: '1x4 0x15'}
+  promql_expr_test:
+  - {eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 6m
+    expr: count by (alertname, signer, file) (ALERTS{alertstate="firing"})
+    exp_samples:
+    - {labels: '{alertname="PinnacePodCertificateDenied", signer="example.com/pods"}', value: 1}
+    - {labels: '{alertname="PinnacePodCertificateWaiting", signer="other"}', value: 1}
+    - {labels: '{alertname="PinnaceReloadFailed", file="signers.yaml"}', value: 1}

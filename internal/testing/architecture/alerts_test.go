@@ -21,7 +21,7 @@ func TestEveryAlertIsDocumentedAndTested(t *testing.T) {
 		slices.Sort(names)
 		return slices.Compact(names)
 	}
-	want := alertsIn("artifacts/monitoring/rules.yaml", `- alert: (\w+)`)
+	want := alertsIn("artifacts/charts/pinnace/monitoring/rules.yaml", `- alert: (\w+)`)
 	if len(want) == 0 {
 		t.Fatal("rules.yaml has no alerts")
 	}

@@ -139,7 +139,7 @@ func TestDocsNamedInCode(t *testing.T) {
 	t.Parallel()
 	reference := regexp.MustCompile(`(?:[^\w/]|\.\./)(docs/[\w/-]+\.md(?:#[\w-]+)?)`)
 	files := readFiles(t, `\.(go|ya?ml|json|sh|tmpl)$|^(Makefile|Dockerfile|run)$`)
-	if !reference.MatchString(files["artifacts/monitoring/rules.yaml"]) {
+	if !reference.MatchString(files["artifacts/charts/pinnace/monitoring/rules.yaml"]) {
 		t.Error("no alert refers to a page")
 	}
 	for file, text := range files {

@@ -21,7 +21,7 @@ const BinaryEnv = "PINNACE_TEST_BINARY"
 
 // Binary returns the path of the pinnace binary. Unless BinaryEnv is set, it builds the binary. The build happens once per
 // package if the package uses Main, and otherwise on every call.
-func Binary(t *testing.T) string {
+func Binary(t testing.TB) string {
 	t.Helper()
 	SkipIfExternal(t, "the test runs the pinnace binary")
 	if path := os.Getenv(BinaryEnv); path != "" {

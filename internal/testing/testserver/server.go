@@ -76,7 +76,7 @@ func Config() *rest.Config { return shared.config }
 func External() bool { return os.Getenv(KubeconfigEnv) != "" }
 
 // SkipIfExternal skips a test that applies only to a Pinnace server started by the tests.
-func SkipIfExternal(t *testing.T, reason string) {
+func SkipIfExternal(t testing.TB, reason string) {
 	t.Helper()
 	if External() {
 		t.Skipf("%s is set: %s", KubeconfigEnv, reason)

@@ -6,6 +6,7 @@ package aggregated
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -64,11 +65,12 @@ func flagValue(args []string, name, fallback string) string {
 
 // chartValues are the values that decide which permissions the chart grants.
 type chartValues struct {
-	Mode                string         `json:"mode"`
-	APIGroupSuffix      string         `json:"apiGroupSuffix,omitempty"`
-	DefaultSigner       bool           `json:"defaultSigner"`
-	DaemonSetNamespaces []string       `json:"daemonSetNamespaces,omitempty"`
-	SignersConfig       map[string]any `json:"signersConfig,omitempty"`
+	Mode                string          `json:"mode"`
+	APIGroupSuffix      string          `json:"apiGroupSuffix,omitempty"`
+	DefaultSigner       bool            `json:"defaultSigner"`
+	DaemonSetNamespaces []string        `json:"daemonSetNamespaces,omitempty"`
+	SignersConfig       map[string]any  `json:"signersConfig,omitempty"`
+	Backup              json.RawMessage `json:"backup,omitempty"`
 }
 
 func valuesFor(args []string) ([]byte, error) {
@@ -86,6 +88,9 @@ func valuesFor(args []string) ([]byte, error) {
 		}
 		delete(values.SignersConfig, "apiVersion")
 		delete(values.SignersConfig, "kind")
+	}
+	if flagValue(args, "backup-cronjob", "") != "" {
+		values.Backup = json.RawMessage(`{"schedule": "@daily", "volume": {"nfs": {"server": "nas", "path": "/"}}}`)
 	}
 	if values.APIGroupSuffix == "" {
 		values.Mode = "takeover"
@@ -160,7 +165,7 @@ func applyServerRBAC(ctx context.Context, client dynamic.Interface, manifests []
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &binding); err != nil {
 				return nil, err
 			}
-			if binding.Subjects[0].Kind != rbacv1.ServiceAccountKind {
+			if binding.Subjects[0].Kind != rbacv1.ServiceAccountKind || binding.Subjects[0].Name != "pinnace" {
 				continue
 			}
 			if strings.HasPrefix(binding.RoleRef.Name, "pinnace:") {

@@ -42,6 +42,9 @@ func TestMonitoring(t *testing.T) {
 				t.Errorf("%s: %s: %v", place, u.name, err)
 				continue
 			}
+			if strings.Contains(u.query, "pinnace_pods_without_certificate") {
+				continue // the metric needs a host cluster; TestAlertsFire in ../aggregated checks it
+			}
 			if u.name == "PinnacePodCertificatesFail" {
 				continue // the metric needs a host cluster; internal/pki/podsigner checks this alert
 			}
@@ -55,6 +58,9 @@ func TestMonitoring(t *testing.T) {
 				continue // the metric needs a key in a device; internal/pki/keyprogram checks this alert
 			}
 			for _, missing := range q.check(exported) {
+				if strings.Contains(missing, "pinnace_backup_cronjob_created_timestamp_seconds") {
+					continue // the metric needs a host cluster; TestAlertsFire in ../aggregated checks it
+				}
 				t.Errorf("%s: %s: the server does not export %s", place, u.name, missing)
 			}
 			resultLabels := q.resultLabels(exported)

@@ -220,9 +220,12 @@ groups:
         docs/operations/backup-restore.md#lost-keys-or-a-lost-database.
 
   # Without a schedule, this expects a daily "pinnace backup" once there has been one. "for" allows for the first backup and a retry.
+  # A new CronJob gets time for its first run, and one that is missing or unreadable counts as overdue.
   - alert: PinnaceBackupOverdue
     expr: |
       time() - pinnace_backup_last_success_timestamp_seconds{job=~"pinnace.*"} > 1.5 * (pinnace_backup_interval_seconds{job=~"pinnace.*"} > 0)
+        unless time() - pinnace_backup_cronjob_created_timestamp_seconds{job=~"pinnace.*"} < 1.5 * pinnace_backup_interval_seconds{job=~"pinnace.*"}
+      or time() - (pinnace_backup_cronjob_created_timestamp_seconds{job=~"pinnace.*"} == 0)
       or time() - (pinnace_backup_last_success_timestamp_seconds{job=~"pinnace.*"} > 0) > 36 * 3600
         and pinnace_backup_interval_seconds{job=~"pinnace.*"} == 0
     for: 15m
@@ -230,10 +233,10 @@ groups:
     annotations:
       summary: >-
         {{ $labels.instance }} ({{ $labels.job }})
-        {{ if gt $value 1e9 }}has never been backed up{{ else }}was last backed up {{ $value | humanizeDuration }} ago{{ end }}.
+        {{ if gt $value 1e9 }}has no known backup{{ else }}was last backed up {{ $value | humanizeDuration }} ago{{ end }}.
       description: >-
-        With --backup-dir, search the server log for "Scheduled backup failed". Otherwise check the job that runs "pinnace backup".
-        See docs/operations/backup-restore.md#schedule-backups.
+        With --backup-dir, search the server log for "Scheduled backup failed". With the chart's CronJob, run "pinnace doctor".
+        Otherwise check the job that runs "pinnace backup". See docs/operations/backup-restore.md#schedule-backups.
 
   # A failing signer retries at least once a minute. A single error leaves the window before "for" elapses.
   - alert: PinnacePodCertificatesFail
@@ -245,6 +248,39 @@ groups:
       description: >-
         Pods that request one cannot start or renew it. Check the leader's log for a missing permission, a missing host API or an
         expired CA. See docs/reference/signers.md#pod-certificates.
+
+  # Only the leader counts pods, so the range bridges a change of leader. A renewal begins halfway through a certificate's lifetime.
+  - alert: PinnacePodCertificateDenied
+    expr: max by (job, signer) (max_over_time(pinnace_pods_without_certificate{job=~"pinnace.*", state="denied"}[2m])) > 0
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: '{{ $labels.signer }} has denied {{ $value }} pods a certificate or its renewal ({{ $labels.job }}).'
+      description: >-
+        They cannot start, or run only until their certificates expire. "pinnace doctor" names them and the cause. Fix that, and then
+        delete the pods, because the kubelet does not ask again. See docs/operations/troubleshooting.md#pods-without-a-certificate.
+
+  # The range also bridges the moment in which the kubelet replaces a request that kube-controller-manager has deleted.
+  - alert: PinnacePodCertificateWaiting
+    expr: max by (job, signer) (max_over_time(pinnace_pods_without_certificate{job=~"pinnace.*", state="waiting"}[2m])) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $value }} pods wait for a certificate or its renewal from signer {{ $labels.signer }} ({{ $labels.job }}).'
+      description: >-
+        "pinnace doctor" names them. The signer "other" is any that Pinnace does not serve for pods: correct signerName in the
+        volume, or add the signer. See docs/operations/troubleshooting.md#pods-without-a-certificate.
+
+  # "for" allows for related files that change one after the other.
+  - alert: PinnaceReloadFailed
+    expr: pinnace_file_reload_failed{job=~"pinnace.*"} > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: '{{ $labels.instance }} ({{ $labels.job }}) cannot reload {{ $labels.file }}.'
+      description: >-
+        The change has not taken effect, and the server cannot restart with this file. Search the server log for "Failed to reload
+        file", and correct it. See docs/operations/troubleshooting.md#a-configuration-change-has-no-effect.
 
   # Only the leader has this series, so the range bridges a change of leader.
   - alert: PinnaceDaemonSetNotProjected
