@@ -103,7 +103,7 @@ func (c *Cluster) addFlags(flags *pflag.FlagSet) {
 		"Secret that stores the serving certificate and its CA. It is in the namespace of --service. "+
 			"Not used with --tls-cert-file.")
 	flags.StringVar(&c.BackupCronJob, "backup-cronjob", c.BackupCronJob,
-		"CronJob that backs up the server, for the backup metrics. It is in the namespace of --service. Requires --etcd-servers.")
+		"CronJob that backs up the server, for the backup metrics. It is in the namespace of --service.")
 	flags.BoolVar(&c.AnyProxy, "allow-any-proxy-name", c.AnyProxy,
 		"If true, and the cluster's requestheader-allowed-names is empty, allow any client certificate "+
 			"signed by the front proxy CA to assert a user identity.")
