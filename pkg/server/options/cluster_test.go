@@ -43,7 +43,7 @@ func TestAggregatedFlags(t *testing.T) {
 			"api-group-suffix=",
 			"authentication-token-webhook-cache-ttl=10s", "authentication-tolerate-lookup-failure=false",
 			"authorization-always-allow-paths=[/healthz,/readyz,/livez]", "authorization-webhook-cache-authorized-ttl=10s",
-			"authorization-webhook-cache-unauthorized-ttl=10s",
+			"authorization-webhook-cache-unauthorized-ttl=10s", "backup-cronjob=",
 			"daemonset-exempt-webhooks=[]", "daemonset-namespaces=[]", "daemonset-recommended-labels=false", "kubeconfig=", "service=pinnace-system/pinnace", "serving-secret=pinnace-serving",
 		},
 		"Serving": {"bind-address=0.0.0.0", "disable-http2-serving=false", "shutdown-delay-duration=10s"},
@@ -217,5 +217,30 @@ func TestValidateCluster(t *testing.T) {
 				t.Errorf("errors (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestBackupCronJobFlag(t *testing.T) {
+	t.Parallel()
+	const external = "--etcd-servers=http://127.0.0.1:2379"
+	for want, args := range map[string][]string{
+		"":                            {external, "--backup-cronjob=pinnace-backup"},
+		"is not a valid CronJob name": {external, "--backup-cronjob=a/b"},
+		"requires --etcd-servers":     {"--data-dir=" + t.TempDir(), "--backup-cronjob=pinnace-backup"},
+	} {
+		o, err := NewAggregated()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := o.Parse(args); err != nil {
+			t.Fatal(err)
+		}
+		completed, err := o.Complete()
+		if err == nil {
+			err = completed.Validate()
+		}
+		if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
+			t.Errorf("%q: got %v, want %q", args, err, want)
+		}
 	}
 }
