@@ -74,7 +74,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 			}
 		}
 		if served.As.Group != served.Name {
-			endpoints.HideShortNames(storage)
+			endpoints.PrefixShortNames(storage)
 		}
 		c.capacity.AddTables(served.As.Group, storage)
 		apis = append(apis, endpoints.API{Served: served, Storage: storage, ServedAsStored: builtin, ListedAsStored: listedAsStored})

@@ -18,29 +18,42 @@ type resourceStorage interface {
 	rest.ResetFieldsStrategy
 }
 
-// withoutShortNames hides the ShortNames method of a storage.
-type withoutShortNames struct{ resourceStorage }
+// renamedStorage replaces the short names of a storage.
+type renamedStorage struct {
+	resourceStorage
+	shortNames []string
+}
 
-var _ rest.CategoriesProvider = withoutShortNames{}
+var (
+	_ rest.ShortNamesProvider = renamedStorage{}
+	_ rest.CategoriesProvider = renamedStorage{}
+)
+
+// ShortNames implements rest.ShortNamesProvider.
+func (s renamedStorage) ShortNames() []string { return s.shortNames }
 
 // Categories implements rest.CategoriesProvider, so that "kubectl get all" includes a renamed resource.
-func (s withoutShortNames) Categories() []string {
+func (s renamedStorage) Categories() []string {
 	if provider, ok := s.resourceStorage.(rest.CategoriesProvider); ok {
 		return provider.Categories()
 	}
 	return nil
 }
 
-// HideShortNames removes the short names from the resources of a renamed group, because kubectl warns if the host cluster uses
-// the same short name. Storage that does not implement resourceStorage is left unchanged, because a wrapper would hide its other
-// methods.
-func HideShortNames(storage map[string]rest.Storage) {
+// PrefixShortNames gives the resources of a renamed group short names of their own, such as "pds" for "ds", because kubectl warns
+// if the host cluster uses the same short name. Storage that does not implement resourceStorage is left unchanged, because a
+// wrapper would hide its other methods.
+func PrefixShortNames(storage map[string]rest.Storage) {
 	for name, s := range storage {
-		if _, short := s.(rest.ShortNamesProvider); !short {
+		native, hasShortNames := s.(rest.ShortNamesProvider)
+		resource, isResource := s.(resourceStorage)
+		if !hasShortNames || !isResource {
 			continue
 		}
-		if e, ok := s.(resourceStorage); ok {
-			storage[name] = withoutShortNames{e}
+		renamed := renamedStorage{resourceStorage: resource}
+		for _, short := range native.ShortNames() {
+			renamed.shortNames = append(renamed.shortNames, "p"+short)
 		}
+		storage[name] = renamed
 	}
 }

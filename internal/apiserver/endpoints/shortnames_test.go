@@ -24,7 +24,7 @@ func TestStorageWrappersHideOnlyKnownMethods(t *testing.T) {
 	t.Parallel()
 	store := storeWithShortNames{&genericregistry.Store{}}
 	renamed := map[string]rest.Storage{"things": store}
-	HideShortNames(renamed)
+	PrefixShortNames(renamed)
 	guarded := map[string]rest.Storage{
 		"roles": store, "clusterroles": store, "rolebindings": store, "clusterrolebindings": store,
 	}
@@ -36,7 +36,7 @@ func TestStorageWrappersHideOnlyKnownMethods(t *testing.T) {
 	}{
 		"resourceStorage in shortnames.go": {renamed["things"], []string{
 			"CompleteWithOptions", "GetCreateStrategy", "GetDeleteStrategy", "GetUpdateStrategy", "ListPredicate",
-			"ShortNames", "WatchPredicate",
+			"WatchPredicate",
 		}},
 		// kube-apiserver's RBAC storage also hides DeleteReturnsDeletedObject and GetResetFields.
 		"endpoint in pkg/authz/rbac/guard.go": {guarded["roles"], []string{

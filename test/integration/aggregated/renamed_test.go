@@ -162,7 +162,7 @@ func TestRenamedDiscovery(t *testing.T) {
 			}
 			wantSame(t, mustSend(t, config, call{path: "/apis/" + group}), mustSend(t, config, call{path: "/apis/" + test.renamed}))
 			native := mustSend(t, config, call{path: "/apis/" + group + "/v1"})
-			native.object["resources"] = withoutShortNames(filterItems(native.field("resources"), "name", kept))
+			native.object["resources"] = withRenamedShortNames(filterItems(native.field("resources"), "name", kept))
 			wantSame(t, encoded(t, native.object), mustSend(t, config, call{path: "/apis/" + test.renamed + "/v1"}))
 
 			find := func(a reply, path, name string) any {
@@ -185,16 +185,19 @@ func TestRenamedDiscovery(t *testing.T) {
 			}
 			whole := discovered(group)
 			version := whole.field("versions.0").(map[string]any)
-			version["resources"] = withoutShortNames(filterItems(version["resources"], "resource", kept))
+			version["resources"] = withRenamedShortNames(filterItems(version["resources"], "resource", kept))
 			wantSame(t, encoded(t, whole.object), discovered(test.renamed))
 		})
 	}
 }
 
-// withoutShortNames removes short names from resources. Only the native groups have them.
-func withoutShortNames(resources []any) []any {
+// withRenamedShortNames replaces the short names of native resources with those of the renamed ones.
+func withRenamedShortNames(resources []any) []any {
 	for _, resource := range resources {
-		delete(resource.(map[string]any), "shortNames")
+		names, _ := resource.(map[string]any)["shortNames"].([]any)
+		for i, name := range names {
+			names[i] = map[any]string{"csr": "pcsr", "ds": "pds"}[name]
+		}
 	}
 	return resources
 }

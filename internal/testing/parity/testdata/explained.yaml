@@ -118,8 +118,7 @@
   better: The client owns the same conditions.
 - id: renamed-short-names
   modes: [renamed]
-  paths: [".*/shortNames"]
-  theirs: '^\["(ds|csr)"\]$'
-  ours: '^<not there>$'
-  reason: Renamed groups omit the short names ds and csr.
-  better: Short names keep referring to the cluster's own kinds, with no ambiguity warning.
+  paths: [".*/shortNames/0"]
+  rewrite: {from: '^"p(ds|csr)"$', to: '"$1"'}
+  reason: Renamed groups have the short names pds and pcsr.
+  better: ds and csr keep referring to the cluster's own kinds, with no ambiguity warning.
