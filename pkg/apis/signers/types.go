@@ -161,6 +161,10 @@ type Approval struct {
 	// requestor may create certificatesigningrequests/<subresource>. It is valid only for the signer
 	// kubernetes.io/kube-apiserver-client-kubelet.
 	Subresource Subresource `json:"subresource,omitempty"`
+	// Message tells the requestor why the rule does not match. MessageExpression computes the message in CEL, and takes
+	// precedence. Default: none, because an expression can hold what a requestor must not learn.
+	Message           string `json:"message,omitempty"`
+	MessageExpression string `json:"messageExpression,omitempty"`
 }
 
 // Subresource is a virtual CSR subresource. Permission to create it grants automatic approval.

@@ -21,12 +21,14 @@ type Verdict struct {
 	Unauthorized []error
 	// Failed has an error for each rule that could not be evaluated.
 	Failed []error
+	// Unmatched has the message of each rule that has one and does not match. It is empty if a rule approves.
+	Unmatched []error
 }
 
-// Explanation returns the reasons in Failed and Unauthorized, each preceded by "; ".
+// Explanation returns the reasons in Failed, Unauthorized and Unmatched, each preceded by "; ".
 func (v Verdict) Explanation() string {
 	var text strings.Builder
-	for _, err := range slices.Concat(v.Failed, v.Unauthorized) {
+	for _, err := range slices.Concat(v.Failed, v.Unauthorized, v.Unmatched) {
 		fmt.Fprintf(&text, "; %v", err)
 	}
 	return text.String()
@@ -40,13 +42,18 @@ func (s *Signer) Approve(
 	if s.paused != nil {
 		return verdict, s.paused
 	}
+	var unmatched []Approval
 	for _, rule := range s.approvals {
 		matches, err := rule.Matches(csr)
 		if err != nil {
 			verdict.Failed = append(verdict.Failed, err)
 			continue
 		}
-		if matches && rule.Subresource != "" {
+		if !matches {
+			unmatched = append(unmatched, rule)
+			continue
+		}
+		if rule.Subresource != "" {
 			if matches, err = mayCreate(rule.Subresource); !matches && err != nil {
 				undecided = fmt.Errorf("checking authorization for %s: %w", rule.Subresource, err)
 			} else if !matches {
@@ -57,6 +64,11 @@ func (s *Signer) Approve(
 		if matches {
 			verdict.Rule = &rule
 			return verdict, nil
+		}
+	}
+	for _, rule := range unmatched {
+		if message := rule.explain(csr); message != "" {
+			verdict.Unmatched = append(verdict.Unmatched, fmt.Errorf("rule %q: %s", rule.Name, message))
 		}
 	}
 	return verdict, undecided

@@ -56,3 +56,22 @@ func TestApproveWithAuthorizerErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestApprovalMessages(t *testing.T) {
+	t.Parallel()
+	for rules, want := range map[string]string{
+		// An expression can hold what a requester must not learn.
+		`{name: a, expression: "false"}`: "",
+		`{name: a, expression: "false", message: one}, {name: b, expression: "false", message: two}`:   `; rule "a": one; rule "b": two`,
+		`{name: a, expression: "false", message: one, messageExpression: "'not ' + request.username"}`: `; rule "a": not ann`,
+		`{name: a, expression: "false", message: one, messageExpression: "request.extra['x'][0]"}`:     `; rule "a": one`,
+		`{name: a, expression: "false", messageExpression: "request.extra['x'][0]"}`:                   "",
+		`{name: a, expression: "true", message: one}`:                                                  "",
+	} {
+		signer := customSigner(t, "approval: ["+rules+"]").Find("example.com/robots")
+		verdict, err := signer.Approve(request{username: "ann"}.csr(t), nil)
+		if got := verdict.Explanation(); got != want || err != nil {
+			t.Errorf("%s: got %q and %v, want %q", rules, got, err, want)
+		}
+	}
+}

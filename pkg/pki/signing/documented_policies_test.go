@@ -80,6 +80,20 @@ func TestDocumentedApproval(t *testing.T) {
 	}
 }
 
+func TestDocumentedApprovalSaysWhy(t *testing.T) {
+	t.Parallel()
+	signer := documentedSigners(t, 3).Find("example.com/device")
+	for want, r := range map[string]request{
+		`; rule "known-devices": only members of the group devices are approved automatically`: {username: "kiosk7"},
+		`; rule "known-devices": request a client certificate whose only name is CN=kiosk7`:    {username: "kiosk7", groups: []string{"devices"}},
+	} {
+		verdict, err := signer.Approve(r.csr(t), nil)
+		if got := verdict.Explanation(); got != want || verdict.Rule != nil || err != nil {
+			t.Errorf("got %q, %v and %v, want %q", got, verdict.Rule, err, want)
+		}
+	}
+}
+
 func TestDocumentedFieldRules(t *testing.T) {
 	t.Parallel()
 	s := documentedSigners(t, 2)

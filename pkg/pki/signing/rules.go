@@ -44,19 +44,20 @@ func evaluateRules(rules []rule, input activation) error {
 		case err != nil:
 			return refuse("rule %q could not be evaluated: %v", r.Name, err)
 		case !satisfied:
-			return refuse("rule %q: %s", r.Name, r.explain(input))
+			return refuse("rule %q: %s", r.Name, cmp.Or(r.explain(input), r.Expression))
 		}
 	}
 	return nil
 }
 
+// explain returns the configured message for a rule that is false, or "".
 func (r rule) explain(input activation) string {
 	if r.message != nil {
 		if text, err := evaluate[string](r.message, input.variables); err == nil && text != "" {
 			return text
 		}
 	}
-	return cmp.Or(r.Message, r.Expression)
+	return r.Message
 }
 
 // Approval is an auto-approval rule.
@@ -67,8 +68,9 @@ type Approval struct {
 	// extra) must be allowed to create certificatesigningrequests/<subresource> in certificates.k8s.io.
 	Subresource signers.Subresource
 
-	signer  *Signer
-	program *compiledExpression // nil if there is no expression
+	signer *Signer
+	// condition has no program if there is no expression.
+	condition rule
 }
 
 // Matches reports whether the rule applies to a CSR. It does not perform the authorization check for Subresource. An error means
@@ -81,16 +83,32 @@ func (a Approval) Matches(csr *certificatesv1.CertificateSigningRequest) (bool, 
 	if a.Subresource != "" && !isNodeClient(a.Subresource, csr, request) {
 		return false, nil
 	}
-	if a.program == nil {
+	if a.condition.program == nil {
 		return a.Subresource != "", nil
 	}
 	parsed, err := a.signer.read(csr, request)
 	if err != nil {
 		return false, err
 	}
-	matches, err := a.signer.activation(parsed).satisfies(a.program)
+	matches, err := a.signer.activation(parsed).satisfies(a.condition.program)
 	if err != nil {
 		return false, fmt.Errorf("rule %q could not be evaluated: %w", a.Name, err)
 	}
 	return matches, nil
+}
+
+// explain returns the configured message for a CSR that the rule does not match, or "".
+func (a Approval) explain(csr *certificatesv1.CertificateSigningRequest) string {
+	if a.condition.message == nil {
+		return a.condition.Message
+	}
+	request, err := parseRequest(csr)
+	if err != nil {
+		return a.condition.Message
+	}
+	parsed, err := a.signer.read(csr, request)
+	if err != nil {
+		return a.condition.Message
+	}
+	return a.condition.explain(a.signer.activation(parsed))
 }

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/cel-go/cel"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/clock"
@@ -42,14 +41,17 @@ type Signer struct {
 func newSigner(config signers.Signer, compiler compiler, path *field.Path) (*Signer, field.ErrorList) {
 	s := &Signer{config: config, names: newNamePolicy(config)}
 	s.usages, _ = newUsages(config.Usages)
-	var errs, problems field.ErrorList
+	var errs field.ErrorList
 	s.rules, errs = compiler.compileRules(config.Rules, path.Child("rules"))
-	for i, configured := range config.Approval {
-		approval := Approval{Name: configured.Name, Subresource: configured.Subresource, signer: s}
-		approval.program, problems = compiler.compile(configured.Expression, cel.BoolType, path.Child("approval").Index(i).Child("expression"))
-		errs = append(errs, problems...)
-		s.approvals = append(s.approvals, approval)
+	var configured []signers.Rule
+	for _, a := range config.Approval {
+		configured = append(configured, signers.Rule{Name: a.Name, Expression: a.Expression, Message: a.Message, MessageExpression: a.MessageExpression})
 	}
+	conditions, problems := compiler.compileRules(configured, path.Child("approval"))
+	for i, a := range config.Approval {
+		s.approvals = append(s.approvals, Approval{Name: a.Name, Subresource: a.Subresource, signer: s, condition: conditions[i]})
+	}
+	errs = append(errs, problems...)
 	return s, errs
 }
 

@@ -33,6 +33,7 @@ signers:
   approval:
   - name: own-name
     expression: csr.subject.commonName == request.username
+    messageExpression: "csr.subject.commonName == 'bob' ? 'request CN=' + request.username : ''"
   - name: robots
     expression: "'robots' in request.groups && csr.subject.commonName.startsWith('robot-')"
 - signerName: kubernetes.io/kube-apiserver-client-kubelet
@@ -87,7 +88,7 @@ func TestApprovalByRule(t *testing.T) {
 		// The want field is empty if the CSR needs manual approval. In that case, the event field holds the expected Event.
 		want, event string
 	}{
-		{"another user's name", person("bob"), "alice", "people", "", "waiting for manual approval"},
+		{"another user's name", person("bob"), "alice", "people", "", `waiting for manual approval; rule "own-name": request CN=alice`},
 		{"a user requests a robot's name", person("robot-1"), "alice", "people", "", "waiting for manual approval"},
 		{
 			"a node without permission", kubelet("b"), "alice", "people", "",
