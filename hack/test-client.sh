@@ -54,6 +54,12 @@ test_tutorial() (
   tutorial_block go 2 >main_test.go
   export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m # the machine may be busy
   { tutorial_block sh 1 | grep -v '^go mod init' && tutorial_block sh 2; } | PATH=$checkout/bin:$PATH bash -ex
+  # A controller that ignores --kubeconfig runs with the credentials of the default one.
+  go build -o agents .
+  printed=$(KUBECONFIG=$work/default ./agents --kubeconfig=chosen 2>&1) || true
+  if [[ $printed != *'stat chosen'* ]]; then
+    stale "The tutorial's controller does not read --kubeconfig: $printed" 'call flag.Parse in docs/tutorials/controller.md'
+  fi
 )
 
 run go -C client test ./...
