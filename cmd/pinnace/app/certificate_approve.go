@@ -6,6 +6,7 @@ package app
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,16 +17,21 @@ import (
 
 const decisionHelp = `
 
-NAME may have a prefix such as csr/. Unlike kubectl certificate, this also works
-on renamed groups. If several groups have a CSR with the name, choose one with
---api-group. A decision is final.`
+The command prints each CSR's requester, names, usages and lifetime. A decision
+is final, so review them first with --dry-run. A requester who may delete CSRs
+can replace one after your review; --uid decides only the CSR that you saw.
+
+To find CSRs, run "kubectl get csr -o wide", or "kubectl get pcsr -o wide" for
+renamed groups, on which kubectl certificate does not work. NAME may have the
+prefix csr/, or pcsr/ to exclude the cluster's native CSRs. If several groups
+have a CSR with the name, choose one with --api-group.`
 
 func newCertificateApprove(o Options) *cobra.Command {
 	return newDecisionCommand(o, certificatesv1.CertificateApproved, &cobra.Command{
 		Use:     "approve NAME...",
 		Short:   "Approve CSRs",
-		Long:    "Approve CSRs. Review them first: kubectl get csr -o wide shows their names." + decisionHelp,
-		Example: "  pinnace certificate approve web",
+		Long:    "Approve CSRs." + decisionHelp,
+		Example: "  pinnace certificate approve web --dry-run\n\n  pinnace certificate approve web",
 	})
 }
 
@@ -39,43 +45,85 @@ func newCertificateDeny(o Options) *cobra.Command {
 }
 
 type decidedCSR struct {
-	Name       string                              `json:"name"`
-	APIGroup   string                              `json:"apiGroup"`
-	SignerName string                              `json:"signerName"`
-	Requester  string                              `json:"requester"`
-	Decision   certificatesv1.RequestConditionType `json:"decision"`
+	csrReview
+	Decision certificatesv1.RequestConditionType `json:"decision"`
+}
+
+type decisionFlags struct {
+	decision caclient.Decision
+	uid      string
 }
 
 func newDecisionCommand(o Options, kind certificatesv1.RequestConditionType, command *cobra.Command) *cobra.Command {
-	decision := caclient.Decision{Type: kind}
+	f := &decisionFlags{decision: caclient.Decision{Type: kind}}
 	command.Args = someArgs
 	withResourcePrefix(csrPrefix, command)
-	command.Flags().StringVar(&decision.Reason, "reason", "Manually"+string(kind), "Reason to record in the CSR's condition, as one word.")
-	command.Flags().StringVar(&decision.Message, "message", "", "Explanation to record in the CSR's condition.")
-	return newClientCommand(o, command, 0, func(ctx context.Context, c *clientCommand, names []string) error {
-		client, err := c.connect(ctx)
+	flags := command.Flags()
+	flags.StringVar(&f.decision.Reason, "reason", "Manually"+string(kind), "Reason to record in the CSR's condition, as one word.")
+	flags.StringVar(&f.decision.Message, "message", "", "Explanation to record in the CSR's condition.")
+	flags.BoolVar(&f.decision.DryRun, "dry-run", false, "Only print the CSRs, and check that the server would accept the decision.")
+	flags.StringVar(&f.uid, "uid", "", "Fail unless the CSR has this UID, which --dry-run prints.")
+	return newClientCommand(o, command, 0, f.run)
+}
+
+func (f *decisionFlags) run(ctx context.Context, c *clientCommand, names []string) error {
+	if f.uid == "" && c.Flags().Changed("uid") { // a script with an unset variable must not skip the check
+		return usageError{errors.New("--uid must not be empty")}
+	}
+	if f.uid != "" && len(names) > 1 {
+		return usageError{errors.New("--uid needs exactly one NAME")}
+	}
+	client, err := c.connect(ctx)
+	if err != nil {
+		return err
+	}
+	var errs []error
+	decided := []decidedCSR{}
+	for _, name := range names {
+		review, err := f.decide(ctx, c, client, name)
 		if err != nil {
-			return err
+			errs = append(errs, err)
+			continue
 		}
-		var errs []error
-		decided := []decidedCSR{}
-		for _, name := range names {
-			group, csr, err := client.FindCSR(ctx, name)
-			if err == nil {
-				csr, err = group.Decide(ctx, csr, decision)
-			}
-			if err != nil {
-				errs = append(errs, err)
-				continue
-			}
-			decided = append(decided, decidedCSR{csr.Name, group.Name, csr.Spec.SignerName, csr.Spec.Username, kind})
-			if !c.json {
-				c.printLine("certificatesigningrequest.%s/%s %s", group.Name, csr.Name, strings.ToLower(string(kind)))
-			}
-		}
-		if c.json {
-			errs = append(errs, printJSON(c.OutOrStdout(), map[string][]decidedCSR{"items": decided}))
-		}
-		return errors.Join(errs...)
-	})
+		decided = append(decided, decidedCSR{review, f.decision.Type})
+	}
+	if c.json {
+		errs = append(errs, printJSON(c.OutOrStdout(), struct {
+			DryRun bool         `json:"dryRun,omitempty"`
+			Items  []decidedCSR `json:"items"`
+		}{f.decision.DryRun, decided}))
+	}
+	return errors.Join(errs...)
+}
+
+// decide prints a CSR, and then decides that same object.
+func (f *decisionFlags) decide(ctx context.Context, c *clientCommand, client *caclient.Client, name string) (csrReview, error) {
+	group, csr, err := client.FindCSR(ctx, name)
+	if err != nil {
+		return csrReview{}, err
+	}
+	if f.uid != "" && f.uid != string(csr.UID) {
+		return csrReview{}, fmt.Errorf("CSR %q has the UID %s, not %s: it may have been replaced, so review it again", name, csr.UID, f.uid)
+	}
+	review, err := reviewCSR(group.Name, csr)
+	if err != nil && f.decision.Type == certificatesv1.CertificateApproved {
+		return csrReview{}, fmt.Errorf("CSR %q cannot be reviewed, so it is not approved: %w", name, err)
+	} else if err != nil {
+		c.report("Warning: cannot show the names of CSR %q: %v", name, err)
+	}
+	// Scripts read the result from standard output, so only a dry run prints the review there.
+	show, result := c.report, strings.ToLower(string(f.decision.Type))
+	if f.decision.DryRun {
+		show, result = c.printLine, result+" (dry run)"
+	}
+	if !c.json {
+		review.print(show)
+	}
+	if _, err := group.Decide(ctx, csr, f.decision); err != nil {
+		return csrReview{}, err
+	}
+	if !c.json {
+		c.printLine("certificatesigningrequest.%s/%s %s", group.Name, csr.Name, result)
+	}
+	return review, nil
 }

@@ -44,6 +44,9 @@ A certificate must match all the filters that you set. The state Retired means
 that the server no longer has its CA key, so it must be issued again. With renamed
 groups, --api-group=certificates.k8s.io lists only those of native CSRs.
 
+--state=revoked also lists revoked certificates that have no record, such as
+those of pods. In JSON, they come last and have no name.
+
 With --expires-within, RENEWED-BY ("renewedBy" in JSON) shows the valid
 certificate that has replaced each one: a later one with the same signer, names
 and key. One with a new key counts if the same user requested it with
@@ -114,13 +117,22 @@ func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error
 			return err
 		}
 	}
+	scan := caclient.EachRecord
+	if f.filter.State == pkiv1alpha1.StateRevoked {
+		scan = caclient.EachRevoked
+	}
 	each := func(visit func(*pkiv1alpha1.IssuedCertificate) error) error {
-		return caclient.EachRecord(ctx, pki, f.filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
+		err := scan(ctx, pki, f.filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 			if _, renewed := f.renewals[record.Name]; (renewed && f.notRenewed) || (f.retiring && !f.filter.Issuers.OfRecord(record).IsRetiring()) {
 				return nil
 			}
 			return visit(record)
 		})
+		if errors.Is(err, caclient.ErrRevocationsForbidden) {
+			c.report("Warning: revoked certificates without a record are not listed, because %v", err)
+			return nil
+		}
+		return err
 	}
 	if c.json {
 		return f.printRecordsJSON(c.OutOrStdout(), each, now)
@@ -142,7 +154,7 @@ func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time
 		record.ManagedFields = nil
 		text, err := json.MarshalIndent(item{record, f.filter.StateOf(record, now), f.renewals[record.Name]}, "    ", "  ")
 		if err == nil {
-			_, err = fmt.Fprintf(out, "%s\n    %s", separator, text)
+			_, err = fmt.Fprintf(out, "%s\n    %s", separator, printableJSON(string(text)))
 		}
 		separator = ","
 		return err
@@ -168,8 +180,12 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 		if spec.Request.ACMEAccount != "" {
 			spec.Requester += " (ACME account " + spec.Request.ACMEAccount + ")"
 		}
+		var expires string // unknown if only a serial number was revoked
+		if !spec.NotAfter.IsZero() {
+			expires = formatTime(spec.NotAfter.Time)
+		}
 		cells := []string{
-			spec.SerialNumber, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, spec.Requester, formatTime(spec.NotAfter.Time),
+			spec.SerialNumber, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, spec.Requester, expires,
 			string(f.filter.StateOf(record, now)),
 		}
 		if showRenewals {

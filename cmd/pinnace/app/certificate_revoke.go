@@ -54,6 +54,9 @@ within 10 seconds, and the CA lists it in its CRL. Other programs notice only if
 they check that CRL. kube-apiserver reads no CRL, so a certificate that logs in
 to a cluster keeps working there.
 
+A pod certificate has no record, so give its file. The pod keeps using it, and its
+peers check no CRL: delete the pod as well.
+
 --reason=keyCompromise also revokes every other certificate for the same key, and
 no signer certifies that key again. The certificate may then be an expired one.
 For a login, the command counts the certificates that its user has requested or
@@ -96,8 +99,8 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	var spec pkiv1alpha1.CertificateRevocationSpec
 	var csr string
 	var err error
-	if match := resourcePattern(csrPrefix).FindStringSubmatch(args[0]); match != nil && !datadir.Exists(args[0]) {
-		c.group, csr = strings.ToLower(match[1]), match[2]
+	if group, name, found := splitResource(csrPrefix, args[0]); found && !datadir.Exists(args[0]) {
+		c.group, csr = group, name
 	} else if spec, err = caclient.RevocationTarget(args[0]); errors.Is(err, caclient.ErrNoTarget) {
 		return adviseOnNames(c, err)
 	} else if err != nil {
@@ -116,12 +119,12 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 			return err
 		}
 	}
-	if client.InCluster {
-		c.report(noCRLInCluster)
-	}
 	pki, err := client.Records()
 	if err != nil {
 		return err
+	}
+	if client.InCluster {
+		warnAboutCluster(ctx, c, pki, spec)
 	}
 	revocation, created, err := caclient.Revoke(ctx, pki, spec)
 	// A name such as "ada" is also a hexadecimal number.
@@ -173,6 +176,20 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 		c.report("The server now also rejects every other certificate for this administrator's key.")
 	}
 	return nil
+}
+
+// warnAboutCluster says who in a cluster does not notice the revocation.
+func warnAboutCluster(ctx context.Context, c *clientCommand, pki pkiclient.Interface, spec pkiv1alpha1.CertificateRevocationSpec) {
+	if pod := caclient.AsPodCertificate(ctx, pki, spec.Certificate); pod != nil {
+		c.report("Warning: a pod certificate names no CRL, so peers do not check for its revocation, and accept it until %s.", formatTime(pod.NotAfter))
+		c.report("Delete the pod, which keeps using the certificate. To find it, run: kubectl get pods --namespace=%s --field-selector=spec.serviceAccountName=%s",
+			pod.Namespace, pod.ServiceAccount)
+		return
+	}
+	c.report(noCRLInCluster)
+	if spec.Authority != "" {
+		c.report("If this is a pod certificate, delete the pod: it keeps using the certificate, and peers do not check for its revocation.")
+	}
 }
 
 func revokeDuplicates(ctx context.Context, c *clientCommand, pki pkiclient.Interface, serial string, reason pkiv1alpha1.RevocationReason) error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 )
 
@@ -18,7 +19,7 @@ import (
 const resourceAnnotation = "pinnace.dev/resource"
 
 const (
-	csrPrefix         = `(?:csrs?|certificatesigningrequests?)(?:(?:\.v1)?\.(certificates\.[^/]+))?`
+	csrPrefix         = `(?:csrs?|pcsr|certificatesigningrequests?)(?:(?:\.v1)?\.(certificates\.[^/]+))?`
 	certificatePrefix = `issuedcertificates?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
 	tokenPrefix       = `enrollmenttokens?(?:(?:\.v1alpha1)?\.(pki\.[^/]+))?`
 	// The short name "ca" cannot be followed by an API group, because ca.pki.example.com/name is a valid signer name.
@@ -34,9 +35,16 @@ func withResourcePrefix(prefix string, command *cobra.Command) *cobra.Command {
 	return command
 }
 
-// resourcePattern matches RESOURCE/NAME, and captures the API group and the name.
-func resourcePattern(prefix string) *regexp.Regexp {
-	return regexp.MustCompile(`(?i)^` + prefix + `/([^/]+)$`)
+// splitResource splits RESOURCE/NAME into the API group that RESOURCE selects, if any, and the name.
+func splitResource(prefix, arg string) (group, name string, found bool) {
+	match := regexp.MustCompile(`(?i)^` + prefix + `/([^/]+)$`).FindStringSubmatch(arg)
+	if match == nil {
+		return "", "", false
+	}
+	if resource, _, _ := strings.Cut(arg, "/"); strings.EqualFold(resource, caclient.RenamedCSRs) {
+		return caclient.RenamedCSRs, match[2], true
+	}
+	return strings.ToLower(match[1]), match[2], true
 }
 
 // trimResourcePrefixes removes resource prefixes such as "csr/" from args. It also returns the API group, if a prefix names one.
@@ -45,21 +53,20 @@ func trimResourcePrefixes(command *cobra.Command, args []string) (names []string
 	if prefix == "" {
 		return args, "", nil
 	}
-	pattern := resourcePattern(prefix)
 	for _, arg := range args {
-		match := pattern.FindStringSubmatch(arg)
+		named, name, found := splitResource(prefix, arg)
 		// Leave the path of an existing file unchanged, because "certificate revoke" also accepts files.
-		if match == nil || (prefix == certificatePrefix && datadir.Exists(arg)) {
+		if !found || (prefix == certificatePrefix && datadir.Exists(arg)) {
 			names = append(names, arg)
 			continue
 		}
-		if named := strings.ToLower(match[1]); named != "" {
+		if named != "" {
 			if group != "" && group != named {
 				return nil, "", fmt.Errorf("the names are in two API groups, %s and %s; run the command once for each", group, named)
 			}
 			group = named
 		}
-		names = append(names, match[2])
+		names = append(names, name)
 	}
 	return names, group, nil
 }

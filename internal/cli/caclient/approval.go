@@ -20,6 +20,8 @@ type Decision struct {
 	// Type is CertificateApproved or CertificateDenied.
 	Type            certificatesv1.RequestConditionType
 	Reason, Message string
+	// DryRun only checks that the server would accept the decision.
+	DryRun bool
 }
 
 // FindCSR looks up a CSR by name in all API groups. It fails if several groups have a CSR with that name. Requesters choose CSR
@@ -45,9 +47,13 @@ func (c *Client) FindCSR(ctx context.Context, name string) (*Group, *certificate
 	return group, found, err
 }
 
-// Decide records a decision and returns the updated CSR. Repeating a decision changes nothing.
+// Decide records a decision and returns the updated CSR. Repeating a decision changes nothing. It fails if the CSR has been replaced.
 func (g *Group) Decide(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, decision Decision) (*certificatesv1.CertificateSigningRequest, error) {
 	name, uid := csr.Name, csr.UID
+	var options metav1.UpdateOptions
+	if decision.DryRun {
+		options.DryRun = []string{metav1.DryRunAll}
+	}
 	stale := false
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() (err error) {
 		if stale {
@@ -73,7 +79,7 @@ func (g *Group) Decide(ctx context.Context, csr *certificatesv1.CertificateSigni
 		decided.Status.Conditions = append(decided.Status.Conditions, certificatesv1.CertificateSigningRequestCondition{
 			Type: decision.Type, Status: corev1.ConditionTrue, Reason: cmp.Or(decision.Reason, "Manually"+string(decision.Type)), Message: decision.Message,
 		})
-		csr, err = g.CSRs().UpdateApproval(ctx, name, decided, metav1.UpdateOptions{})
+		csr, err = g.CSRs().UpdateApproval(ctx, name, decided, options)
 		return err
 	})
 	return csr, err

@@ -183,8 +183,19 @@ func (c *Client) PKI() (pkiclient.Interface, error) {
 	return group.pki, nil
 }
 
-// Restrict limits the client to the installation that serves the named CSR group or PKI group.
+// RenamedCSRs is the short name of the CSRs in every renamed group.
+const RenamedCSRs = "pcsr"
+
+// Restrict limits the client to the installation that serves the named CSR group or PKI group. The name RenamedCSRs limits it
+// to the renamed groups.
 func (c *Client) Restrict(name string) error {
+	if name == RenamedCSRs {
+		if !slices.ContainsFunc(c.groups, func(g *Group) bool { return !g.isNative() }) {
+			return fmt.Errorf("%s serves no renamed CSRs; write csr/NAME", groupNames(c.groups, " or "))
+		}
+		c.groups = slices.DeleteFunc(c.groups, (*Group).isNative)
+		return nil
+	}
 	i := slices.IndexFunc(c.groups, func(g *Group) bool { return g.Name == name || g.pkiName == name })
 	if i < 0 {
 		return fmt.Errorf("API group %s is not served together with the CSRs of %s", name, groupNames(c.groups, " or "))

@@ -86,6 +86,11 @@ func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSig
 	return &pkiv1alpha1.IssuedCertificate{Spec: spec}
 }
 
+// Describe returns a record that is not stored, and has only what the certificate itself says.
+func Describe(certificate *x509.Certificate) *pkiv1alpha1.IssuedCertificate {
+	return newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "")
+}
+
 // Direct returns the record of a certificate that was issued for the CertificateIssuance with the given name.
 func Direct(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, name string) *pkiv1alpha1.IssuedCertificate {
 	record := newRecord(certificate, csr, user.APIServerUser)

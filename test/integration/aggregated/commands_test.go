@@ -75,7 +75,7 @@ func TestCertificateCommands(t *testing.T) {
 	request += " --signer=example.com/web"
 	run(1, request+" --timeout=10s", "timed out after 10s while waiting for approval of CSR ada")
 	run(1, "certificate approve ada", `several groups have a CSR "ada"; choose a group with --api-group`)
-	run(0, "certificate approve ada --api-group=certificates.example.test", "^certificatesigningrequest.certificates.example.test/ada approved")
+	run(0, "certificate approve ada --api-group=certificates.example.test", "DNS:ada.test.*\ncertificatesigningrequest.certificates.example.test/ada approved")
 	run(0, request, "Resuming CSR ada.*Issued.*ada-ca.crt")
 	run(0, "certificate renew --force --approve "+files, "^Renewed")
 	pair, err := userfile.ReadKeyPair(files+".crt", files+".key")

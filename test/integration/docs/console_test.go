@@ -114,6 +114,7 @@ func normalize(text string) string {
 		{`"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"`, `"TIME"`},
 		{`X509SHA256=[0-9a-f]{64}`, "X509SHA256=HASH"},
 		{`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`, "TIME"},
+		{`(?m)^(  UID +)[0-9a-f-]{36}$`, "${1}UID"},
 		// Serial numbers vary in length, so mask the column padding as well.
 		{`\b[0-9a-f]{28,40}\b *`, "SERIAL "},
 		{`(?m)^SERIAL +`, "SERIAL "},
