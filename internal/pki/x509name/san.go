@@ -10,6 +10,9 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
+
+	"golang.org/x/crypto/cryptobyte"
+	cryptoasn1 "golang.org/x/crypto/cryptobyte/asn1"
 )
 
 // Values of SAN.Type. An otherName that is not a UPN has its OID as its type.
@@ -38,6 +41,8 @@ const (
 	oidUPN             = "1.3.6.1.4.1.311.20.2.3"
 	oidSMTPUTF8Mailbox = "1.3.6.1.5.5.7.8.9"
 )
+
+var errMalformedSANs = errors.New("malformed subjectAltName extension")
 
 func oidSubjectAltName() asn1.ObjectIdentifier { return asn1.ObjectIdentifier{2, 5, 29, 17} }
 
@@ -84,7 +89,7 @@ func ParseSANs(extensions []pkix.Extension) (sans []SAN, critical bool, err erro
 		var names []asn1.RawValue
 		// Ignore trailing data, as crypto/x509 does, so that this function returns every name that crypto/x509 finds.
 		if _, err := asn1.Unmarshal(extension.Value, &names); err != nil {
-			return nil, false, fmt.Errorf("malformed subjectAltName extension: %w", err)
+			return nil, false, fmt.Errorf("%w: %w", errMalformedSANs, err)
 		}
 		for _, raw := range names {
 			sans = append(sans, parseGeneralName(raw))
@@ -92,6 +97,34 @@ func ParseSANs(extensions []pkix.Extension) (sans []SAN, critical bool, err erro
 		critical = extension.Critical
 	}
 	return sans, critical, nil
+}
+
+// FirstSANs returns up to limit names in the subjectAltName extension, and the number of all names. It does not decode the others.
+func FirstSANs(extensions []pkix.Extension, limit int) (sans []SAN, total int, _ error) {
+	for _, extension := range extensions {
+		if !extension.Id.Equal(oidSubjectAltName()) {
+			continue
+		}
+		var names cryptobyte.String
+		if value := cryptobyte.String(extension.Value); !value.ReadASN1(&names, cryptoasn1.SEQUENCE) {
+			return nil, 0, errMalformedSANs
+		}
+		for ; !names.Empty(); total++ {
+			var element cryptobyte.String
+			if !names.ReadAnyASN1Element(&element, nil) {
+				return nil, 0, errMalformedSANs
+			}
+			if total >= limit {
+				continue
+			}
+			var raw asn1.RawValue
+			if err := unmarshal(element, &raw, ""); err != nil {
+				return nil, 0, errMalformedSANs
+			}
+			sans = append(sans, parseGeneralName(raw))
+		}
+	}
+	return sans, total, nil
 }
 
 func parseGeneralName(raw asn1.RawValue) SAN {

@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -26,6 +27,13 @@ const none = "<none>"
 
 // invalid is the cell text for a subject or SANs that cannot be parsed.
 const invalid = "<invalid>"
+
+// Every table has the wide cells, even if kubectl does not print them, so a request must not be able to make them large.
+const (
+	maxSubjectBytes = 256
+	maxSANs         = 8
+	maxSANBytes     = 128
+)
 
 // Columns prints CSRs with kube-apiserver's columns. Wide output adds the requested subject and SANs, and the
 // certificate's expiry.
@@ -52,7 +60,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 		{Name: "RequestedDuration", Type: "string", Description: spec["expirationSeconds"]},
 		{Name: "Condition", Type: "string", Description: status["conditions"]},
 		{Name: "Subject", Type: "string", Priority: 1, Description: "The requested subject in RFC 4514 form."},
-		{Name: "SANs", Type: "string", Priority: 1, Description: "The subject alternative names of the request."},
+		{Name: "SANs", Type: "string", Priority: 1, Description: "The first subject alternative names of the request."},
 		{Name: "Not-After", Type: "string", Priority: 1, Description: "The expiry of the issued certificate."},
 	}
 }
@@ -84,16 +92,37 @@ func requestedNames(request []byte) (subject, names string) {
 	}
 	subject, names = invalid, invalid
 	if dn, err := x509name.ParseDN(parsed.RawSubject); err == nil {
-		subject = dn.String()
+		subject = subjectCell(dn.String())
 	}
-	if sans, _, err := x509name.ParseSANs(parsed.Extensions); err == nil {
-		var texts []string
-		for _, san := range sans {
-			texts = append(texts, san.String())
-		}
-		names = strings.Join(texts, ",")
+	if sans, total, err := x509name.FirstSANs(parsed.Extensions, maxSANs); err == nil {
+		names = sansCell(sans, total)
 	}
 	return cmp.Or(subject, none), cmp.Or(names, none)
+}
+
+func subjectCell(subject string) string {
+	if len(subject) <= maxSubjectBytes {
+		return subject
+	}
+	shown := strings.ToValidUTF8(subject[:maxSubjectBytes], "")
+	return fmt.Sprintf("%s +%d more bytes", shown, len(subject)-len(shown))
+}
+
+// sansCell lists the first of total names. It shows only whole names, because a part of one can look like another.
+func sansCell(sans []x509name.SAN, total int) string {
+	var texts []string
+	room := maxSANBytes
+	for _, san := range sans {
+		text := san.String()
+		if room -= len(text); room < 0 {
+			break
+		}
+		texts = append(texts, text)
+	}
+	if omitted := total - len(texts); omitted > 0 {
+		texts = append(texts, fmt.Sprintf("+%d more", omitted))
+	}
+	return strings.Join(texts, ",")
 }
 
 // notAfter returns the expiry of the first certificate in a chain.

@@ -12,6 +12,8 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/url"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -96,7 +98,7 @@ func TestCells(t *testing.T) {
 // upstreamColumns is the number of columns that kube-apiserver prints.
 const upstreamColumns = 6
 
-func requestFor(t *testing.T, template *x509.CertificateRequest) *certificatesv1.CertificateSigningRequest {
+func requestFor(t testing.TB, template *x509.CertificateRequest) *certificatesv1.CertificateSigningRequest {
 	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
 	require.NoError(t, err)
@@ -126,6 +128,16 @@ func TestWideCells(t *testing.T) {
 				IPAddresses: []net.IP{net.IPv4(10, 0, 0, 1), net.IPv6loopback}, URIs: []*url.URL{uri},
 			}),
 			want: []any{"<none>", "a.example.com,b.example.com,a@example.com,10.0.0.1,::1,spiffe://example.com/x", "<none>"},
+		},
+		"many SANs": {
+			csr:  requestFor(t, &x509.CertificateRequest{DNSNames: slices.Repeat([]string{"web.example.com"}, 100)}),
+			want: []any{"<none>", strings.Repeat("web.example.com,", 8) + "+92 more", "<none>"},
+		},
+		"a long subject, and a SAN that must not be shown in part": {
+			csr: requestFor(t, &x509.CertificateRequest{
+				Subject: pkix.Name{CommonName: strings.Repeat("é", 200)}, DNSNames: []string{strings.Repeat("a.", 100) + "test", "b.test"},
+			}),
+			want: []any{"CN=" + strings.Repeat("é", 126) + " +148 more bytes", "+2 more", "<none>"},
 		},
 		"subject with a comma and a newline": {
 			csr:  requestFor(t, &x509.CertificateRequest{Subject: pkix.Name{CommonName: "a,b\nc"}}),
@@ -160,6 +172,17 @@ func TestWideCells(t *testing.T) {
 		if wide := definition.Priority == 1; wide != (i >= upstreamColumns) {
 			t.Errorf("column %s: wide = %t, want only the columns that Pinnace adds to be wide", definition.Name, wide)
 		}
+	}
+}
+
+func BenchmarkCellsOfManyNames(b *testing.B) {
+	template := &x509.CertificateRequest{Subject: pkix.Name{CommonName: "web"}}
+	for i := range 100 {
+		template.DNSNames = append(template.DNSNames, fmt.Sprintf("web-%d.shop.svc.cluster.local", i))
+	}
+	csr, columns := requestFor(b, template), newColumns()
+	for b.Loop() {
+		columns.Cells(csr)
 	}
 }
 
