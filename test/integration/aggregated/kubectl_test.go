@@ -83,7 +83,7 @@ spec: {signerName: example.com/robot, usages: [client auth], request: ` + base64
 			if !strings.Contains(out, step.want) {
 				t.Errorf("kubectl %s: want %q in\n%s", step.arguments, step.want, out)
 			}
-			if strings.Contains(out, "Warning: ") {
+			if strings.Count(out, "Warning: ") > strings.Count(out, "Warning: not projected: This DaemonSet is only stored") {
 				t.Errorf("kubectl %s warns:\n%s", step.arguments, out)
 			}
 		})

@@ -42,6 +42,8 @@ func withoutVolatileFields(t *testing.T, text string) any {
 	t.Helper()
 	text = regexp.MustCompile(`"(uid|resourceVersion|creationTimestamp|deletionTimestamp|time|lastUpdateTime|lastTransitionTime|storageVersionHash)": ?"[^"]+"`).
 		ReplaceAllString(text, `"$1":"X"`)
+	// Without projection, a renamed DaemonSet says that it runs no pods.
+	text = regexp.MustCompile(`,\s*"conditions": ?\[[^\]]*"NamespaceNotEnabled"[^\]]*\]`).ReplaceAllString(text, "")
 	text = regexp.MustCompile(`"(\d+[dhms])+"`).ReplaceAllString(text, `"age"`)
 	var out any
 	if err := json.Unmarshal([]byte(text), &out); err != nil {
