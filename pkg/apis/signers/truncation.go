@@ -33,11 +33,11 @@ func CheckComplete(inUse, content []byte) error {
 	case after.Signers == nil && after.PodSigners == nil && len(before.Signers)+len(before.PodSigners) > 0:
 		lost = "all signers are missing" // and possibly CAs, whose CRLs and trust bundles must stay
 	case list == "authorities":
-		lost = lostKey(before.Authorities, last(after.Authorities))
+		lost = lostKey(before.Authorities, after.Authorities)
 	case list == "signers":
-		lost = cmp.Or(lostSignerLimit(before.Signers, last(after.Signers)), lostException(before.Signers, after.Signers))
+		lost = cmp.Or(lostSignerLimit(before.Signers, after.Signers), lostException(before.Signers, after.Signers))
 	case list == "podSigners":
-		lost = lostPodSignerLimit(before.PodSigners, last(after.PodSigners))
+		lost = lostPodSignerLimit(before.PodSigners, after.PodSigners)
 	}
 	if lost == "" {
 		return nil
@@ -53,16 +53,20 @@ func last[T any](items []T) (item T) {
 	return item
 }
 
-// find returns the item with a name, or else one whose name starts with it.
-func find[T any](items []T, name string, nameOf func(T) string) (item T, found bool) {
-	i := slices.IndexFunc(items, func(item T) bool { return nameOf(item) == name })
+// findLast returns what the last item of after was before: the item with its name, or else a missing one whose name starts with it.
+func findLast[T any](before, after []T, nameOf func(T) string) (item T, found bool) {
+	name := nameOf(last(after))
+	isMissing := func(was T) bool {
+		return !slices.ContainsFunc(after, func(is T) bool { return nameOf(is) == nameOf(was) })
+	}
+	i := slices.IndexFunc(before, func(item T) bool { return nameOf(item) == name })
 	if i < 0 && name != "" {
-		i = slices.IndexFunc(items, func(item T) bool { return isCut(nameOf(item), name) })
+		i = slices.IndexFunc(before, func(item T) bool { return isCut(nameOf(item), name) && isMissing(item) })
 	}
 	if i < 0 {
 		return item, false
 	}
-	return items[i], true
+	return before[i], true
 }
 
 // isCut reports whether a value is missing, or is only the beginning of what it was.
@@ -72,12 +76,13 @@ func isCut[T ~string](before, after T) bool {
 }
 
 func isLastItemCut(before, after []string) bool {
-	was, found := find(before, last(after), func(item string) string { return item })
+	was, found := findLast(before, after, func(item string) string { return item })
 	return found && was != last(after)
 }
 
-func lostKey(before []Authority, is Authority) string {
-	was, _ := find(before, is.Name, func(a Authority) string { return a.Name })
+func lostKey(before, after []Authority) string {
+	is := last(after)
+	was, _ := findLast(before, after, func(a Authority) string { return a.Name })
 	wasKey, isKey := cmp.Or(was.ExternalKey, &ExternalKey{}), cmp.Or(is.ExternalKey, &ExternalKey{})
 	return describeLoss("CA "+was.Name, map[string]bool{
 		"name":            isCut(was.Name, is.Name),
@@ -86,10 +91,11 @@ func lostKey(before []Authority, is Authority) string {
 	})
 }
 
-func lostSignerLimit(before []Signer, is Signer) string {
-	was, _ := find(before, is.SignerName, func(s Signer) string { return s.SignerName })
+func lostSignerLimit(before, after []Signer) string {
+	is := last(after)
+	was, _ := findLast(before, after, func(s Signer) string { return s.SignerName })
 	isRule := last(is.Approval)
-	wasRule, _ := find(was.Approval, isRule.Name, func(a Approval) string { return a.Name })
+	wasRule, _ := findLast(was.Approval, is.Approval, func(a Approval) string { return a.Name })
 	return describeLoss("signer "+was.SignerName, map[string]bool{
 		"signerName":             isCut(was.SignerName, is.SignerName),
 		"authority":              isCut(was.Authority, is.Authority),
@@ -119,8 +125,9 @@ func lostException(before, after []Signer) string {
 	return ""
 }
 
-func lostPodSignerLimit(before []PodSigner, is PodSigner) string {
-	was, _ := find(before, is.SignerName, func(s PodSigner) string { return s.SignerName })
+func lostPodSignerLimit(before, after []PodSigner) string {
+	is := last(after)
+	was, _ := findLast(before, after, func(s PodSigner) string { return s.SignerName })
 	return describeLoss("pod signer "+was.SignerName, map[string]bool{
 		"signerName":  isCut(was.SignerName, is.SignerName),
 		"authority":   isCut(was.Authority, is.Authority),
@@ -142,7 +149,7 @@ func lostKeyLimit(before, after []Key) bool {
 
 func lostRule(before, after []Rule) bool {
 	is := last(after)
-	was, _ := find(before, is.Name, func(r Rule) string { return r.Name })
+	was, _ := findLast(before, after, func(r Rule) string { return r.Name })
 	hadSuccessor := was.Name != "" && was.Name != last(before).Name && !slices.Contains(after, last(before))
 	return len(after) < len(before) || hadSuccessor || isCut(was.Expression, is.Expression)
 }
