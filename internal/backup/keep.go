@@ -74,6 +74,11 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		if err != nil {
 			return CarriedOver{}, fmt.Errorf("keeping the revocations and CA keys of %s: %w", source, err)
 		}
+		if source == dataDir && restoresKeys {
+			if err := m.keepAuthorityNames(ctx, source, cas); err != nil {
+				return CarriedOver{}, fmt.Errorf("keeping the names of the CAs in %s: %w", source, err)
+			}
+		}
 		// Warn now, even though a later iteration may find keys that an earlier restore moved aside. Those keys may be outdated.
 		if source == dataDir && needKeys {
 			m.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +

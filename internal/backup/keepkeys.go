@@ -14,6 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -99,6 +100,15 @@ func (m *trustMerger) keepKeys(ctx context.Context, sourceDataDir string) (c caC
 		}
 	}
 	return c, nil
+}
+
+// keepAuthorityNames ensures that the server misses a lost CA that is newer than the backup, instead of generating it again.
+func (m *trustMerger) keepAuthorityNames(ctx context.Context, sourceDataDir string, cas caComparison) error {
+	var replaced binding.Claim
+	if !cas.unrelated {
+		replaced, _ = binding.DataDir(sourceDataDir).Load(ctx) // damaged data must not prevent a restore
+	}
+	return binding.DataDir(m.restored).PrepareRestored(ctx, replaced.Authorities)
 }
 
 func sameRing(a, b keyring.Ring) bool {

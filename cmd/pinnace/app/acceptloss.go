@@ -33,8 +33,9 @@ the affected CAs. If you have a backup, use "pinnace restore" instead.
 
 With --database, the CA keys use the present database, which lacks their
 revocations: every certificate that was revoked is valid again. With --keys, a
-CA whose key is missing gets a new one, and a CA with another key uses that:
-its clients must trust the new root.
+CA whose key is missing gets a new one: its clients must trust the new root.
+A CA with another key needs both flags, because the database may lack the
+revocations of that key.
 
 For a data directory, stop the server first. The command applies once, to the
 next startup. With --service, running replicas apply it within seconds.`,
@@ -45,7 +46,7 @@ next startup. With --service, running replicas apply it within seconds.`,
 	}
 	flags := command.Flags()
 	flags.BoolVar(&o.losses.Database, "database", false, "Accept the loss of the database, with its revocations.")
-	flags.BoolVar(&o.losses.Keys, "keys", false, "Accept the loss of every CA key that is missing or was exchanged.")
+	flags.BoolVar(&o.losses.Keys, "keys", false, "Accept the loss of every CA key that is missing. For one that was exchanged, add --database.")
 	localDataDirFlag(flags, &o.dataDir)
 	o.cluster.add(flags)
 	return command
@@ -72,11 +73,14 @@ func (o *acceptLossOptions) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	if o.losses.Database {
-		cmd.PrintErrf("warning: certificates that the lost database had revoked are valid again. Revoke them again, or run \"%s ca replace --all\"\n",
-			cmd.Root().Name())
+		cmd.PrintErrf("warning: if the CA keys had another database, the certificates that it revoked become valid again. "+
+			"In that case, revoke them again, or run \"%s ca replace --all\"\n", cmd.Root().Name())
 	}
 	if o.losses.Keys {
 		cmd.PrintErrln("Give the new roots to the clients of the lost CAs, and request their certificates again.")
+	}
+	if !o.losses.Database {
+		cmd.PrintErrln("A CA whose key was exchanged needs --keys and --database together, because the database may lack the revocations of that key.")
 	}
 	return nil
 }

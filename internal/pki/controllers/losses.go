@@ -42,7 +42,10 @@ func (s *signerLoader) findLosses(ctx context.Context, config *apissigners.Confi
 		if !databaseLost && !l.state.Knows(name) {
 			continue
 		}
-		ring, _, err := s.store.Find(ctx, name)
+		ring, found, err := s.store.Find(ctx, name)
+		if err == nil && !found {
+			err = l.state.ForgetMissing(ctx, name)
+		}
 		switch {
 		case errors.Is(err, keyring.ErrUnusableFiles): // loading the CA renews its certificate, or names the cause
 		case err != nil:

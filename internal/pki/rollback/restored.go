@@ -38,7 +38,7 @@ func (h Hold) LastRestore(ctx context.Context, now time.Time) (Restored, error) 
 		return NotRestored, fmt.Errorf("reading etcd: %w", err)
 	case len(restored.Kvs) > 0:
 		return Restored(restored.Kvs[0].Value), nil
-	case wasBumped(startup.Kvs, startup.Header.Revision, now):
+	case h.Prefix != "" && wasBumped(startup.Kvs, startup.Header.Revision, now): // embedded etcd has no startupKey
 		return RestoredDatabase, nil
 	}
 	return NotRestored, nil

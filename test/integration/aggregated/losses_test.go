@@ -39,7 +39,7 @@ func (r *recoverable) command(t *testing.T, args ...string) (code int, output st
 
 func (r *recoverable) acceptLoss(t *testing.T, flag, want string) {
 	t.Helper()
-	if code, output := r.command(t, "accept-loss", flag, "--service="+r.Service.String()); code != 0 || !strings.Contains(output, want) {
+	if code, output := r.command(t, append(strings.Fields("accept-loss "+flag), "--service="+r.Service.String())...); code != 0 || !strings.Contains(output, want) {
 		t.Fatalf("accept-loss %s exited with %d, want %q: %s", flag, code, want, output)
 	}
 }
@@ -114,6 +114,8 @@ func TestLossesSuspendCAs(t *testing.T) {
 	}
 
 	t.Log("The key is lost")
+	oldKey, err := json.Marshal(mustSend(t, r.Config, call{path: devicesSecret}).field("data"))
+	require.NoError(t, err)
 	r.restartAfter(t, func() { mustSend(t, r.Config, call{method: http.MethodDelete, path: devicesSecret}) })
 	r.wantSuspended(t, "--keys")
 	bySerial := creation(renamedPKI+"/certificaterevocations", `{spec: {serialNumber: "0abc", authority: devices}}`)
@@ -130,6 +132,15 @@ func TestLossesSuspendCAs(t *testing.T) {
 		mustSend(t, r.Config, merge("/apis/apps/v1/namespaces/pinnace-system/deployments/pinnace/status", "{status: {readyReplicas: 0}}"))
 		r.acceptLoss(t, "--keys", "The next one that starts")
 	})
+	s.wantIssued(t, s.approve(t, s.request(t, "example.com/device")))
+
+	t.Log("Another key needs both flags")
+	r.restartAfter(t, func() {
+		mustSend(t, r.Config, merge(devicesSecret, "{data: "+string(oldKey)+"}"))
+		r.acceptLoss(t, "--keys", "The next one that starts")
+	})
+	r.wantSuspended(t, "--keys --database")
+	r.acceptLoss(t, "--keys --database", "The next one that starts")
 	s.wantIssued(t, s.approve(t, s.request(t, "example.com/device")))
 }
 

@@ -134,13 +134,13 @@ func TestLostKeyReplacesNoCA(t *testing.T) {
 	}
 	for _, replacement := range []string{filepath.Join(other.dir, servingDir), outdated} {
 		putBack := s.exchange(t, servingDir, replacement)
-		s.wantNoStart(t, "--keys")
+		s.wantNoStart(t, "--keys --database")
 		putBack()
 	}
 	putBack := s.exchange(t, "pki", filepath.Join(other.dir, "pki"))
 	s.wantNoStart(t, "--database")
 	s.moveAway(t, claimFile)
-	s.wantNoStart(t, "--keys")
+	s.wantNoStart(t, "--keys --database")
 	putBack()
 
 	t.Log("A CA that is not configured blocks nothing, but is remembered")
@@ -166,6 +166,86 @@ func TestLostKeyReplacesNoCA(t *testing.T) {
 	s.kill(t)
 	s.moveAway(t, servingDir)
 	s.wantNoStart(t, "--keys")
+}
+
+func TestUnknownKeyNeedsBothLosses(t *testing.T) {
+	t.Parallel()
+	old := startRestorableServer(t)
+	admin := old.revokeAdmin(t)
+	old.kill(t)
+	s := startRestorableServer(t)
+	s.kill(t)
+	for _, name := range []string{"pki/ca.crt", "pki/ca.key", "pki/rotation.json"} {
+		require.NoError(t, os.WriteFile(filepath.Join(s.dir, name), readFile(t, old.dir, name), 0o600))
+	}
+	for _, name := range []string{"serving.crt", "serving.key", "admin.crt", "admin.key"} {
+		s.moveAway(t, "pki/"+name)
+	}
+	wantMessages(t, s.run(t, "accept-loss", "--keys"), "lack the revocations")
+	s.wantNoStart(t, "--keys --database")
+	s.run(t, "accept-loss", "--keys", "--database")
+	s.start(t)
+	require.NoError(t, s.withCredential(admin).login(t.Context()))
+}
+
+func TestMissingKeyIsNoticedWithoutItsRecord(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{"restore", "accepted loss of the database"} {
+		t.Run(way, func(t *testing.T) {
+			t.Parallel()
+			s := startRestorableServer(t, signersFlag(t, "signers: []"))
+			archive := s.backUp(t)
+			s.kill(t)
+			s.args = nil
+			s.start(t)
+			s.kill(t)
+			s.moveAway(t, servingDir)
+			if way == "restore" {
+				s.run(t, "restore", archive, "--overwrite")
+			} else {
+				s.moveAway(t, "etcd")
+				s.run(t, "accept-loss", "--database")
+			}
+			s.wantNoStart(t, "--keys")
+			s.run(t, "accept-loss", "--keys")
+			s.start(t)
+		})
+	}
+}
+
+func TestRestoreDropsAnAcceptance(t *testing.T) {
+	t.Parallel()
+	s := startRestorableServer(t)
+	s.kill(t)
+	wantMessages(t, s.run(t, "accept-loss", "--database"), "if the CA keys had another database")
+	s.run(t, "restore", s.backUp(t), "--overwrite")
+	s.moveAway(t, "etcd")
+	s.wantNoStart(t, "--database")
+}
+
+func TestCopyFromBeforeARestoreIsRefused(t *testing.T) {
+	t.Parallel()
+	s := startRestorableServer(t)
+	archive := s.backUp(t)
+	s.kill(t)
+	restore := func() {
+		s.run(t, "restore", archive, "--overwrite")
+		s.start(t)
+		s.kill(t)
+	}
+	restore()
+	outdated := t.TempDir()
+	require.NoError(t, os.CopyFS(outdated, os.DirFS(filepath.Join(s.dir, "etcd"))))
+	restore()
+	s.exchange(t, "etcd", outdated)
+	s.wantNoStart(t, "--database")
+
+	s.run(t, "bump-revision")
+	s.start(t)
+	s.kill(t)
+	claim := string(readFile(t, s.dir, claimFile))
+	s.start(t)
+	require.NoError(t, ts.DiffError(claim, string(readFile(t, s.dir, claimFile))))
 }
 
 func TestProvidedCAIsNotReplacedByAGeneratedOne(t *testing.T) {

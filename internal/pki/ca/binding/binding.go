@@ -38,7 +38,7 @@ type Binding struct {
 	// Service is the namespace/name of an aggregated server's Service. It is empty in standalone mode.
 	Service string
 
-	// expected is the claim that fits the database, as of the last successful Check.
+	// expected is the claim that fits the database, as of the last successful Check or Save.
 	expected Claim
 }
 
@@ -100,11 +100,12 @@ func pair(claim Claim, keysUsed bool, found contents) (next record, matches bool
 	case found.predatesRecords && (claim.Database == "" || restored):
 		next.ID = cmp.Or(claim.Database, rand.Text())
 	case !keysUsed:
-		next = record{ID: rand.Text()}
+		next = record{ID: rand.Text(), Authorities: map[string]string{}}
 	case claim.Accept.Database:
 		// The ID is new, so that the lost database is refused if it comes back.
 		replaces := slices.DeleteFunc(append(next.Replaces, found.ID, claim.Database), func(id string) bool { return id == "" })
-		next = record{ID: rand.Text(), Replaces: replaces}
+		next = record{ID: rand.Text(), Replaces: replaces, Authorities: next.Authorities}
+		next.expectAnyKeys()
 	default:
 		return record{}, false
 	}
@@ -112,11 +113,14 @@ func pair(claim Claim, keysUsed bool, found contents) (next record, matches bool
 		next.LastRestore = max(found.readAt, found.LastRestore+1, claim.LastRestore+1)
 	}
 	if found.restored == rollback.RestoredWithKeys { // the restore has decided which keys stay
-		for name := range next.Authorities {
+		next.expectAnyKeys()
+	}
+	for _, name := range claim.Authorities {
+		if _, known := next.Authorities[name]; !known && !claim.Accept.Keys {
 			next.Authorities[name] = anyKey
 		}
 	}
-	if claim.Accept.Keys {
+	if claim.Accept.Keys && claim.Accept.Database { // an unknown key comes without its revocations
 		next.Authorities = nil
 	}
 	return next, true
@@ -152,5 +156,5 @@ func (b *Binding) ClaimChanged(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	claim, err := b.Claims.Load(ctx)
-	return err == nil && claim != b.expected, err
+	return err == nil && !claim.Equal(b.expected), err
 }

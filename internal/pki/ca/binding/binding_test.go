@@ -129,7 +129,7 @@ func TestReplicasUpgradeAtOnce(t *testing.T) {
 	stored, err := database.readRecord(t.Context())
 	require.NoError(t, err)
 	for _, dir := range dirs {
-		if claim, err := dir.Load(t.Context()); err != nil || claim != (Claim{Database: stored.ID}) || stored.ID == "" {
+		if claim, err := dir.Load(t.Context()); err != nil || !claim.Equal(Claim{Database: stored.ID, Authorities: []string{"pinnace"}}) || stored.ID == "" {
 			t.Errorf("got the claim %+v, %v; want database %q", claim, err, stored.ID)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
@@ -20,8 +21,16 @@ type Claim struct {
 	Database string `json:"database,omitempty"`
 	// LastRestore is that of the database, and tells it from a copy that was left behind by a restore or a move.
 	LastRestore int64 `json:"lastRestore,omitempty"`
+	// Authorities has the sorted names of the CAs, so that a missing key is noticed although the database does not know it.
+	Authorities []string `json:"authorities,omitempty"`
 	// Accept lasts until a server has applied it.
 	Accept Losses `json:"accept,omitzero"`
+}
+
+// Equal reports whether two claims are the same.
+func (c Claim) Equal(other Claim) bool {
+	return c.Database == other.Database && c.LastRestore == other.LastRestore && c.Accept == other.Accept &&
+		slices.Equal(c.Authorities, other.Authorities)
 }
 
 // Losses are what an administrator can accept.
@@ -39,7 +48,7 @@ type ClaimStore interface {
 
 // ParseClaim decodes a stored claim. A damaged one names a database that does not exist, so that it has the same ways out as a loss.
 func ParseClaim(content []byte) (claim Claim) {
-	if json.Unmarshal(content, &claim) != nil || claim == (Claim{}) {
+	if json.Unmarshal(content, &claim) != nil || claim.Equal(Claim{}) {
 		return Claim{Database: "unreadable"}
 	}
 	return claim

@@ -51,10 +51,19 @@ func (r record) clone() record {
 	return record{ID: r.ID, Replaces: slices.Clone(r.Replaces), LastRestore: r.LastRestore, Authorities: authorities}
 }
 
-func (r record) claim() Claim { return Claim{Database: r.ID, LastRestore: r.LastRestore} }
+func (r record) claim() Claim {
+	return Claim{Database: r.ID, LastRestore: r.LastRestore, Authorities: slices.Sorted(maps.Keys(r.Authorities))}
+}
+
+// expectAnyKeys keeps only the fact that each CA has a key.
+func (r record) expectAnyKeys() {
+	for name := range r.Authorities {
+		r.Authorities[name] = anyKey
+	}
+}
 
 func (r record) equal(other record) bool {
-	return r.claim() == other.claim() && slices.Equal(r.Replaces, other.Replaces) && maps.Equal(r.Authorities, other.Authorities)
+	return r.claim().Equal(other.claim()) && slices.Equal(r.Replaces, other.Replaces) && maps.Equal(r.Authorities, other.Authorities)
 }
 
 type storedRecord struct {

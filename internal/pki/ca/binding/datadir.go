@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
@@ -71,6 +72,38 @@ func (d DataDir) CheckEmbedded(ctx context.Context) error {
 	return nil
 }
 
+// missingKeys returns the CAs that the database knows, and for which the directory has no key.
+func (d DataDir) missingKeys(state *State) []string {
+	if state == nil {
+		return nil
+	}
+	return slices.DeleteFunc(state.stored.claim().Authorities, func(name string) bool {
+		if name == signers.OwnAuthority {
+			return datadir.HasCA(string(d))
+		}
+		return keyring.Dir(d.pki(filepath.Join(datadir.AuthoritiesDir, name))).HasKey()
+	})
+}
+
+// PrepareRestored updates the claim in restored keys. It adds the names of the CAs that the server has had since the backup, and
+// drops an acceptance, which was meant for another loss.
+func (d DataDir) PrepareRestored(ctx context.Context, authorities []string) error {
+	archived, err := d.Load(ctx)
+	if err != nil {
+		return err
+	}
+	next := archived
+	next.Accept = Losses{}
+	next.Authorities = slices.Compact(slices.Sorted(slices.Values(slices.Concat(archived.Authorities, authorities))))
+	switch {
+	case next.Equal(archived):
+		return nil
+	case next.Equal(Claim{}):
+		return os.Remove(d.pki(ClaimName))
+	}
+	return d.Swap(ctx, archived, next)
+}
+
 // OpenOwnCA calls open, which loads or generates the server's own CA, unless that CA or its database is lost.
 func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring.Ring, error)) error {
 	state, err := b.Check(ctx, d.keysUsed)
@@ -84,6 +117,10 @@ func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring
 		if err := state.write(ctx, next); err != nil {
 			return err
 		}
+	}
+	// The Save below uses up the acceptance, so it must cover the signers' CAs too.
+	if err := state.ForgetMissing(ctx, d.missingKeys(state)...); err != nil {
+		return err
 	}
 	if !datadir.HasCA(string(d)) {
 		if err := state.CheckKey(signers.OwnAuthority, keyring.Ring{}); err != nil {

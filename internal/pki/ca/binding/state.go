@@ -45,14 +45,15 @@ func (s *State) CheckKey(authority string, ring keyring.Ring) error {
 	}
 	switch id := s.stored.Authorities[authority]; {
 	case len(ring.Keys) == 0:
-		return s.keyLost(authority, "is missing", "generate a new CA")
+		return s.keyLost(authority, "is missing", "generate a new CA, which its clients do not trust yet,", "--keys")
 	case id != anyKey && !ring.HasOrHad(id):
-		return s.keyLost(authority, "has another or an earlier key than "+id, "use that key")
+		return s.keyLost(authority, "has another or an earlier key than "+id+", and this database may lack its revocations",
+			"use that key, which can make revoked certificates valid again,", "--keys --database")
 	}
 	return nil
 }
 
-func (s *State) keyLost(authority, problem, effect string) error {
+func (s *State) keyLost(authority, problem, effect, flags string) error {
 	place, source := "pki/authorities/"+authority+" in the data directory", "put it back"
 	switch {
 	case s.binding.Service != "":
@@ -60,8 +61,25 @@ func (s *State) keyLost(authority, problem, effect string) error {
 	case authority == signers.OwnAuthority:
 		place, source = "pki/ca.key in the data directory", "put it back, copy the CA from another replica"
 	}
-	return fmt.Errorf(`CA %q %w, because %s %s: %s, run "pinnace restore", or %s, which its clients do not trust yet, with %s`,
-		authority, ErrKeyLost, place, problem, source, effect, command("--keys", s.binding.Service))
+	return fmt.Errorf(`CA %q %w, because %s %s: %s, run "pinnace restore", or %s with %s`,
+		authority, ErrKeyLost, place, problem, source, effect, command(flags, s.binding.Service))
+}
+
+// ForgetMissing lets CAs without a key get a new one, if the loss of keys was accepted.
+func (s *State) ForgetMissing(ctx context.Context, authorities ...string) error {
+	if s == nil || !s.claim.Accept.Keys {
+		return nil
+	}
+	next := s.stored.clone()
+	for _, name := range authorities {
+		delete(next.Authorities, name)
+	}
+	if next.equal(s.stored.record) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return s.write(ctx, next)
 }
 
 // Save makes the database remember the Active keys of the rings, and the keys claim the database. That uses up an accepted loss.
@@ -76,7 +94,8 @@ func (s *State) Save(ctx context.Context, rings map[string]keyring.Ring) error {
 		return err
 	}
 	claim := s.stored.claim()
-	if claim == s.claim {
+	s.binding.expected = claim
+	if claim.Equal(s.claim) {
 		return nil
 	}
 	if err := s.binding.Claims.Swap(ctx, s.claim, claim); err != nil {

@@ -50,9 +50,9 @@ func (s ClaimStore) load(ctx context.Context) (_ binding.Claim, resourceVersion 
 func (s ClaimStore) Swap(ctx context.Context, previous, next binding.Claim) error {
 	stored, resourceVersion, err := s.load(ctx)
 	switch {
-	case err != nil || stored == next:
+	case err != nil || stored.Equal(next):
 		return err
-	case stored != previous:
+	case !stored.Equal(previous):
 		return keyring.ErrConflict
 	}
 	content, err := json.Marshal(next)
