@@ -55,6 +55,9 @@ func testTwinRequests(t *testing.T, source daemonSetRef) {
 	for step := range 60 * *twinRounds {
 		user := []*rest.Config{source.cluster.admin, source.cluster.developer}[random.IntN(2)]
 		image, labels := pick("agent:1", "agent:2", "agent:3", "agent:latest"), pick("", "", "labels: {tier: system}")
+		if image == "agent:latest" {
+			user = source.cluster.admin // if two policies refuse a request, kube-apiserver reports either
+		}
 		network, query := pick("", "", "hostNetwork: true, "), pick("", "", "", "&dryRun=All")
 		kind := pick("create", "apply", "update", "image", "unchanged", "delete", "deletecollection")
 		var got []string
