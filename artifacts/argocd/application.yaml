@@ -17,6 +17,7 @@ spec:
     helm:
       valuesObject:
         image: {repository: pinnace, tag: dev}
+        # To give pods certificates, on Kubernetes 1.37 or later, add defaultPodSigner: true.
         # If the project may not manage FlowSchemas and PriorityLevelConfigurations, add priorityLevels: {enabled: false}.
   destination:
     server: https://kubernetes.default.svc

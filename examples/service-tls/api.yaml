@@ -5,14 +5,12 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: api
-  namespace: demo
 automountServiceAccountToken: false
 ---
 apiVersion: v1
 kind: Service
 metadata:
   name: api
-  namespace: demo
 spec:
   selector: {app: api}
   ports:
@@ -22,7 +20,6 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: api
-  namespace: demo
 spec:
   # Gives the Service time to route to a new pod before "kubectl rollout status" returns.
   minReadySeconds: 5
@@ -45,4 +42,4 @@ spec:
       - name: tls
         projected:
           sources:
-          - podCertificate: {signerName: example.com/pods, keyType: ECDSAP256, credentialBundlePath: credentials.pem}
+          - podCertificate: {signerName: pinnace.dev/pods, keyType: ECDSAP256, credentialBundlePath: credentials.pem}

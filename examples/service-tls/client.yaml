@@ -5,7 +5,6 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: client
-  namespace: demo
 spec:
   terminationGracePeriodSeconds: 1
   containers:
@@ -18,5 +17,6 @@ spec:
   - name: roots
     projected:
       sources:
-      - clusterTrustBundle: {signerName: example.com/services, labelSelector: {}, path: services.crt}
-      - clusterTrustBundle: {signerName: example.com/pods, labelSelector: {}, path: pods.crt}
+      # Only values.yaml adds this signer.
+      - clusterTrustBundle: {signerName: example.com/services, labelSelector: {}, path: services.crt, optional: true}
+      - clusterTrustBundle: {signerName: pinnace.dev/pods, labelSelector: {}, path: pods.crt}

@@ -5,7 +5,6 @@
 signersConfig:
   authorities:
   - name: services
-  - name: pods
   signers:
   - signerName: example.com/services
     authority: services
@@ -19,8 +18,3 @@ signersConfig:
         csr.dnsNames.exists(name, csr.subject.dn == 'CN=' + name) &&
         csr.ipAddresses + csr.uris + csr.emailAddresses == []
       message: request only DNS names of the form <service>.demo.svc, with one of them as the CN
-  podSigners:
-  - signerName: example.com/pods
-    authority: pods
-    trustDomain: cluster.example.com
-    dnsNames: "[pod.serviceAccountName + '.' + pod.namespace + '.svc']"

@@ -5,7 +5,6 @@ apiVersion: v1
 kind: Service
 metadata:
   name: web
-  namespace: demo
 spec:
   selector: {app: web}
   ports:
@@ -15,7 +14,6 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: web
-  namespace: demo
 spec:
   # Gives the Service time to route to a new pod before "kubectl rollout status" returns.
   minReadySeconds: 5

@@ -64,6 +64,7 @@ func installWithArgoCD(serverSide bool) func(*shell) {
 			awaitSynced(sh)
 		})
 		sh.retry(`pinnace certificate request "web-$RANDOM" --dns=web.example.test --approve`)
+		wantNoPodSigner(sh)
 		doctor(sh)
 		wantPriorityLevels(sh)
 	}

@@ -27,6 +27,11 @@ func keepDefaultSigner(sh *shell) {
 	sh.run(`helm uninstall pinnace -n upgraded --wait`)
 }
 
+// wantNoPodSigner checks that the release has the default signers for CSRs, but not the one for pods.
+func wantNoPodSigner(sh *shell) {
+	sh.expect(`kubectl get configmap pinnace-signers -n pinnace-system -o 'jsonpath={.data.*}' | grep -oE 'pinnace.dev/(serving|pods)'`, "pinnace.dev/serving")
+}
+
 // installWithPlatformIDs checks that Pinnace and etcd work with user and group IDs that the cluster assigns.
 func installWithPlatformIDs(sh *shell) {
 	const users = `kubectl get pods -n platform -o 'jsonpath={range .items[*]}{.spec.securityContext.runAsUser}{"\n"}{end}' | sort -u`

@@ -23,18 +23,25 @@ func requestForService(sh *shell) {
 	sh.run(sh.docs(serviceTLSPage, "Request a certificate", 2))
 }
 
-// verifyService returns a step that starts a server of the tutorial. The client must accept it only with the right name and roots.
-func verifyService(heading, name string) func(*shell) {
-	return func(sh *shell) {
-		sh.run(sh.docs(serviceTLSPage, heading, 1))
-		connect := sh.docs(serviceTLSPage, heading, 2)
-		// Retry, because kube-proxy programs the Service shortly after its pod is ready.
-		if out := sh.retry(connect + ` 2>&1`); !strings.Contains(out, "Verification: OK\nVerified peername: "+name) {
-			sh.Fatalf("the client did not verify %s:\n%s", name, out)
-		}
-		sh.expectError(strings.Replace(connect, "-verify_hostname "+name, "-verify_hostname other.demo.svc", 1), "hostname mismatch")
-		sh.expectError(strings.NewReplacer("services.crt", "pods.crt", "pods.crt", "services.crt").Replace(connect), "unable to get local issuer certificate")
+func wantVerified(sh *shell, output, name string) {
+	if !strings.Contains(output, "Verification: OK\nVerified peername: "+name+"\n") {
+		sh.Fatalf("the client did not verify %s:\n%s", name, output)
 	}
+}
+
+// verifyService runs the command with which a client connects to a Service. The client must accept only the right name.
+func verifyService(sh *shell, connect, name string) {
+	wantVerified(sh, sh.run(connect+` 2>&1`), name)
+	service, _, _ := strings.Cut(name, ".")
+	sh.expectError(strings.Replace(connect, "-verify_hostname "+name, "-verify_hostname "+service+".bank.svc", 1), "hostname mismatch")
+}
+
+// verifyServiceFromCSR also checks that the pod signer's roots do not vouch for another signer.
+func verifyServiceFromCSR(sh *shell) {
+	sh.run(sh.docs(serviceTLSPage, "Verify the server", 1))
+	connect := sh.docs(serviceTLSPage, "Verify the server", 2)
+	verifyService(sh, connect, "web.demo.svc")
+	sh.expectError(strings.Replace(connect, "services.crt", "pods.crt", 1), "unable to get local issuer certificate")
 }
 
 // refuseForeignName checks that the signer's rules also apply to an approved native CSR.

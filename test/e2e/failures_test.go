@@ -27,6 +27,8 @@ func failureSteps() []step {
 func installSpread(sh *shell) {
 	_, use := quickStart(sh)
 	sh.run(use)
+	// A pod without a controller would block the drains.
+	sh.run(`kubectl delete pod client -n demo`)
 	sh.expect(`pinnace doctor | sed -n /placement/p`, "")
 }
 

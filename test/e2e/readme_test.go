@@ -27,7 +27,7 @@ func createReadmeCluster(sh *shell) {
 
 func followQuickStart(sh *shell) {
 	_, use := quickStart(sh)
-	sh.run(use)
+	wantVerified(sh, sh.run("{\n"+use+"\n} 2>&1"), "api.demo.svc")
 	sh.expect(`kubectl get certificatesigningrequests.certificates.pinnace.dev/ada -o 'jsonpath={.status.certificate}' |
 		openssl base64 -d -A > ada.crt; openssl x509 -in ada.crt -noout -subject -nameopt RFC2253`, "subject=CN=ada")
 	sh.expect(`kubectl get pods -n demo -l app=sleeper -o 'jsonpath={.items[*].status.phase}'`, "Running Running Running")

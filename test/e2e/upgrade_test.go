@@ -44,6 +44,7 @@ func upgradeReusingValues(sh *shell) {
 	})
 	sh.run(`kubectl delete` + sleeper)
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
+	wantNoPodSigner(sh)
 	doctor(sh)
 	wantPriorityLevels(sh)
 }

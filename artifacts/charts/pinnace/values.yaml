@@ -31,6 +31,10 @@ signersConfig: {}
 # Adds the signers pinnace.dev/serving, /client and /peer in aggregated mode. With "auto", a new installation has them, and an
 # upgrade changes nothing. true adds them, and false removes them.
 defaultSigner: auto
+# Adds the signer pinnace.dev/pods, which gives any pod a certificate for <service account>.<namespace>.svc. It needs mode=renamed and Kubernetes 1.37.
+# With "auto", "helm install" adds it if the cluster supports it, unless defaultSigner is false. An upgrade changes nothing, and Argo CD and
+# "helm template" need true. See docs/reference/pod-certificates.md.
+defaultPodSigner: auto
 # Existing namespaces in which renamed DaemonSets run pods.
 # Also installs an admission policy that guards their native copies. See docs/operations/daemonsets.md.
 daemonSetNamespaces: []

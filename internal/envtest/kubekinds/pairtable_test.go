@@ -49,8 +49,13 @@ func pairs() map[string]pair {
 	return map[string]pair{
 		"projection": {flags: "daemonset-namespaces=default allow-privileged=true", inGate: true, quiet: true, check: func(c client) {
 			c.must("POST", renamedDaemonSets+"?dryRun=All", privileged)
+			c.await("GET", "/apis/certificates.k8s.io/v1/clustertrustbundles/pinnace.dev:pods:pinnace-pods", "", "BEGIN CERTIFICATE")
 		}},
-		"1.35": {flags: "emulated-version=1.35 daemonset-namespaces=default", inGate: true, check: version("35")},
+		"1.35": {flags: "emulated-version=1.35 daemonset-namespaces=default", inGate: true, check: func(c client) {
+			version("35")(c)
+			c.await("GET", authorities+"/pinnace-peer", "", `"id":`)
+			c.want("GET", authorities+"/pinnace-pods", "", "not found")
+		}},
 		"1.34": {flags: "emulated-version=1.34 daemonset-namespaces=* min-compatibility-version=1.34", check: version("34")},
 		"1.36": {flags: "emulated-version=1.36 emulation-forward-compatible=true runtime-config-emulation-forward-compatible=true", check: version("36")},
 		// A server with projection stores such a DaemonSet without the flag.

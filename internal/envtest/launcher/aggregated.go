@@ -70,11 +70,6 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	// The host has no priority levels.
 	o.Features.EnablePriorityAndFairness = false
 	shareOptions(p.Options, o)
-	if o.SignersConfigFile == "" {
-		if o.SignersConfigFile, err = writeChartSigners(o.DataDir); err != nil {
-			return options.CompletedOptions{}, err
-		}
-	}
 	return o.Complete()
 }
 
@@ -217,6 +212,11 @@ func (s *serverPair) startAggregated(ctx context.Context) (err error) {
 	host, err := NewHost(admin, s.options.Cluster)
 	if err != nil {
 		return err
+	}
+	if s.options.SignersConfigFile == "" {
+		if s.options.SignersConfigFile, err = host.writeChartSigners(ctx, s.options.DataDir); err != nil {
+			return err
+		}
 	}
 	if err := errors.Join(s.options.Validate(), host.Prepare(ctx), host.installChartObjects(ctx, s.options.DaemonSetNamespaces)); err != nil {
 		return err

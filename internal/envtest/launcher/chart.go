@@ -12,9 +12,12 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
@@ -29,10 +32,20 @@ const ChartSuffix = "pinnace.dev"
 //go:embed manifests
 var manifests embed.FS
 
-// writeChartSigners writes the chart's default signers to a file in dir. They are those of standalone mode, without Kubernetes' own.
-func writeChartSigners(dir string) (string, error) {
+// writeChartSigners writes the chart's default signers to a file in dir. They are those of standalone mode, without Kubernetes' own,
+// and the pod signer if the host serves its APIs.
+func (h *Host) writeChartSigners(ctx context.Context, dir string) (string, error) {
 	config := signers.Standalone()
 	config.Signers = slices.DeleteFunc(config.Signers, func(s signers.Signer) bool { return signers.IsKubernetes(s.SignerName) })
+	supported, err := h.servesPodCertificates(ctx)
+	if err != nil {
+		return "", err
+	}
+	if supported {
+		pods := signers.DefaultPodSigner()
+		config.PodSigners = []signers.PodSigner{pods}
+		config.Authorities = append(config.Authorities, signers.Authority{Name: pods.Authority})
+	}
 	content, err := yaml.Marshal(config)
 	if err != nil {
 		return "", err
@@ -42,6 +55,21 @@ func writeChartSigners(dir string) (string, error) {
 	}
 	path := filepath.Join(dir, "signers.yaml")
 	return path, os.WriteFile(path, content, 0o600)
+}
+
+func (h *Host) servesPodCertificates(ctx context.Context) (bool, error) {
+	served, err := discovery.ToServerResourcesInterfaceWithContext(h.discovery).ServerResourcesForGroupVersionWithContext(ctx, "certificates.k8s.io/v1")
+	if apierrors.IsNotFound(err) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("discovering the host's certificates.k8s.io/v1: %w", err)
+	}
+	missing := sets.New("podcertificaterequests", "clustertrustbundles")
+	for _, resource := range served.APIResources {
+		missing.Delete(resource.Name)
+	}
+	return missing.Len() == 0, nil
 }
 
 // installChartObjects creates the chart's roles for users. For projection, it adds the namespaces and the policy for copies.

@@ -41,6 +41,18 @@ type PodSigner struct {
 	Rules []Rule `json:"rules,omitempty"`
 }
 
+// DefaultPodSigner returns the pod signer of a new Helm installation. Its authority is a generated CA that no other signer uses.
+// A pod gets the names of the Service that is named after its service account, if a Service can have that name.
+func DefaultPodSigner() PodSigner {
+	return PodSigner{
+		SignerName:  "pinnace.dev/pods",
+		Authority:   "pinnace-pods",
+		TrustDomain: "cluster.local",
+		DNSNames: "pod.serviceAccountName.matches('^[a-z0-9-]{1,63}$') ? " +
+			"['.svc', '.svc.cluster.local'].map(suffix, pod.serviceAccountName + '.' + pod.namespace + suffix) : []",
+	}
+}
+
 func (s *PodSigner) setDefaults() {
 	if s.MaxDuration == nil {
 		s.MaxDuration = duration(defaultPodDuration)

@@ -76,6 +76,25 @@ func TestPodDNSNames(t *testing.T) {
 	}
 }
 
+func TestDefaultPodDNSNames(t *testing.T) {
+	t.Parallel()
+	longest := strings.Repeat("a", 63)
+	for _, test := range []struct{ namespace, account, want string }{
+		{"shop", "web", "[web.shop.svc web.shop.svc.cluster.local]"},
+		{"shop", longest, "[" + longest + ".shop.svc " + longest + ".shop.svc.cluster.local]"},
+		{"shop", longest + "a", "[]"},
+		{"shop", "db.bank", "[]"},
+		{"svc", "db.bank", "[]"},
+	} {
+		request := podRequest(t)
+		request.Namespace = test.namespace
+		request.Spec.ServiceAccountName = test.account
+		if got := podNamesOutcome(t, "{name: pods}", signers.DefaultPodSigner().DNSNames, request); got != test.want {
+			t.Errorf("%s/%s: got %s, want %s", test.namespace, test.account, got, test.want)
+		}
+	}
+}
+
 func TestPodDNSNamesUnderNameConstraints(t *testing.T) {
 	t.Parallel()
 	const denied = `denied: dnsNames: the certificate would not verify under CA "pods"`

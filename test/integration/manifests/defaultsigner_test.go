@@ -16,17 +16,22 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
-// signersOf returns the signers in the rendered ConfigMap, if there is one.
-func signersOf(t *testing.T, manifests []byte) []signers.Signer {
+// signersConfigOf returns the configuration in the rendered ConfigMap, or an empty one if there is none.
+func signersConfigOf(t *testing.T, manifests []byte) *signers.Configuration {
 	t.Helper()
 	for _, object := range objects(t, manifests) {
 		if text, found, _ := unstructured.NestedString(object.Object, "data", "signers.yaml"); found {
 			config, err := signers.Read([]byte(text))
 			require.NoError(t, err)
-			return signers.WithDefaults(config).Signers
+			return config
 		}
 	}
-	return nil
+	return &signers.Configuration{}
+}
+
+func signersOf(t *testing.T, manifests []byte) []signers.Signer {
+	t.Helper()
+	return signers.WithDefaults(signersConfigOf(t, manifests)).Signers
 }
 
 func TestChartDefaultSignerMatchesStandalone(t *testing.T) {

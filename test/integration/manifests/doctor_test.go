@@ -45,6 +45,7 @@ func TestChartGrantsWhatDoctorChecks(t *testing.T) {
 		"renamed":                      nil,
 		"takeover":                     {"--set=mode=takeover"},
 		"default signers":              {"--set=defaultSigner=true"},
+		"default pod signer":           {withPodSigner},
 		"former takeover":              {"--set=defaultSigner=true,formerTakeover=true"},
 		"only retention":               {"--set=signersConfig.retention.issued=2h"},
 		"native signers":               {cas, signers + native},

@@ -158,7 +158,7 @@ func TestReleases(t *testing.T) {
 			t.Run("from the "+name+" release in "+mode+" mode", func(t *testing.T) {
 				release := " pinnace -n=" + name + "-" + mode + " "
 				c.run(t, "helm install"+release+earlier+" --create-namespace --set=mode="+mode)
-				c.run(t, "helm upgrade"+release+chart+" --reuse-values --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c")
+				c.expectPodSigner(t, name+"-"+mode, "upgrade pinnace "+chart+" --reuse-values --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c", false)
 				c.run(t, "helm rollback"+release)
 				c.run(t, "helm uninstall"+release)
 			})
@@ -183,7 +183,8 @@ func TestReleases(t *testing.T) {
 		c.refuses(t, "", install, `"later" not found`)
 		c.run(t, "kubectl create namespace later")
 		c.run(t, install)
-		if signers := c.run(t, "kubectl get configmap pinnace-signers -n=repeated -o=yaml"); !strings.Contains(signers, "pinnace.dev/client") {
+		if signers := c.run(t, "kubectl get configmap pinnace-signers -n=repeated -o=yaml"); !strings.Contains(signers, "pinnace.dev/client") ||
+			!strings.Contains(signers, "pinnace.dev/pods") {
 			t.Errorf("the release lacks the default signers: %s", signers)
 		}
 		c.run(t, "helm uninstall pinnace -n=repeated")

@@ -48,9 +48,9 @@ mode={{ .Values.mode }}
 {{- if .Values.etcd.external.servers }},etcd.external.prefix={{ .Values.etcd.external.prefix }}{{ end }}
 {{- end }}
 
-{{/* Non-empty if "lookup" works. Under "helm template" and Argo CD, it finds nothing. */}}
+{{/* Non-empty if "lookup" works. Under "helm template" and Argo CD, it finds nothing. Whoever installs aggregated mode can read ClusterRoles. */}}
 {{- define "pinnace.seesCluster" -}}
-{{- if lookup "v1" "Namespace" "" "kube-system" }}true{{ end }}
+{{- if lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "system:auth-delegator" }}true{{ end }}
 {{- end }}
 
 {{/* A list of maps as one YAML map. A key replaces that of an earlier map whole, even with an empty value. */}}

@@ -25,37 +25,83 @@ etcd certificates.
 {{- end }}
 
 {{/*
+"pods" if the release has the default pod signer. It signs without approval, so "auto" adds it only to what is certainly a new installation:
+Helm can see the cluster, and finds no Service there. Under Argo CD, every sync looks like an installation.
+*/}}
+{{- define "pinnace.defaultPodSigner" -}}
+{{- $wanted := .Values.defaultPodSigner }}
+{{- if eq .Values.mode "renamed" }}
+{{- $live := include "pinnace.seesCluster" . }}
+{{- $apis := .Capabilities.APIVersions }}
+{{- $supported := and ($apis.Has "certificates.k8s.io/v1/PodCertificateRequest") ($apis.Has "certificates.k8s.io/v1/ClusterTrustBundle") }}
+{{- $service := lookup "v1" "Service" .Release.Namespace "pinnace" }}
+{{- if kindIs "bool" $wanted }}
+{{- if and $wanted $live (not $supported) }}
+{{- fail "defaultPodSigner=true requires Kubernetes 1.37 or later: the cluster does not serve PodCertificateRequest and ClusterTrustBundle in certificates.k8s.io/v1" }}
+{{- end }}
+{{- if $wanted }}pods{{ end }}
+{{- else if join " " .Values.extraArgs | contains "--signers-config" }}
+{{- else if $service }}
+{{- if dig "metadata" "annotations" "pinnace.dev/default-pod-signer" "" $service }}pods{{ end }}
+{{- else if and .Release.IsInstall $live $supported (include "pinnace.defaultSigner" .) }}pods
+{{- end }}
+{{- else if eq (toString $wanted) "true" }}
+{{- fail "defaultPodSigner=true requires mode=renamed" }}
+{{- end }}
+{{- end }}
+
+{{/*
+The default signer for a purpose, as YAML. The argument is a list of the root context and the purpose. A service account whose name no Service
+can have gets only its SPIFFE ID.
+*/}}
+{{- define "pinnace.signerDefaults" -}}
+{{- $purpose := last . -}}
+signerName: pinnace.dev/{{ $purpose }}
+authority: pinnace-{{ $purpose }}
+{{- if eq $purpose "pods" }}
+trustDomain: cluster.local
+dnsNames: >-
+  pod.serviceAccountName.matches('^[a-z0-9-]{1,63}$') ?
+  ['.svc', '.svc.cluster.local'].map(suffix, pod.serviceAccountName + '.' + pod.namespace + suffix) : []
+{{- else }}
+maxDuration: 90d
+usages: [digital signature, key encipherment{{ if ne $purpose "client" }}, server auth{{ end }}{{ if ne $purpose "serving" }}, client auth{{ end }}]
+{{- if (first .).Values.formerTakeover }}
+nativeRequests: true
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/*
 signersConfig as YAML, plus the default signers. An entry with the name of one overrides single fields of it. A default signer is left out
 if signersConfig defines it completely, or uses its CA for another signer.
 */}}
 {{- define "pinnace.signersConfig" -}}
 {{- $config := .Values.signersConfig | default dict | deepCopy }}
-{{- range $purpose := include "pinnace.defaultSigner" . | splitList " " | compact }}
-{{- $name := print "pinnace.dev/" $purpose }}
-{{- $authority := print "pinnace-" $purpose }}
+{{- range $purpose := cat (include "pinnace.defaultSigner" .) (include "pinnace.defaultPodSigner" .) | splitList " " | compact }}
+{{- $signer := include "pinnace.signerDefaults" (list $ $purpose) | fromYaml }}
+{{- $name := $signer.signerName }}
+{{- $authority := $signer.authority }}
+{{- $list := eq $purpose "pods" | ternary "podSigners" "signers" }}
+{{- $otherList := eq $purpose "pods" | ternary "signers" "podSigners" }}
 {{- $add := true }}
 {{- $ownCA := false }}
 {{- range $config.authorities }}{{ if eq .name $authority }}{{ $ownCA = true }}{{ end }}{{ end }}
 {{- $overrides := dict }}
 {{- $others := list }}
-{{- range $config.signers }}
+{{- range get $config $list | default list }}
 {{- if and (eq .signerName $name) (or (not .authority) (and (eq .authority $authority) (not $ownCA))) }}
 {{- $overrides = . }}
 {{- else }}
 {{- $others = append $others . }}
 {{- end }}
 {{- end }}
-{{- range concat $others ($config.podSigners | default list) }}
+{{- range concat $others (get $config $otherList | default list) }}
 {{- if or (has .signerName (list $name "pinnace.dev/*")) (and $ownCA (eq (toString .authority) $authority)) }}{{ $add = false }}{{ end }}
 {{- end }}
 {{- if $add }}
-{{- $usages := list "digital signature" "key encipherment" }}
-{{- if ne $purpose "client" }}{{ $usages = append $usages "server auth" }}{{ end }}
-{{- if ne $purpose "serving" }}{{ $usages = append $usages "client auth" }}{{ end }}
-{{- $signer := dict "signerName" $name "authority" $authority "maxDuration" "90d" "usages" $usages }}
-{{- if $.Values.formerTakeover }}{{ $_ := set $signer "nativeRequests" true }}{{ end }}
 {{- range $field, $value := $overrides }}{{ $_ := set $signer $field $value }}{{ end }}
-{{- $_ := set $config "signers" (append $others $signer) }}
+{{- $_ := set $config $list (append $others $signer) }}
 {{- if not $ownCA }}{{ $_ = set $config "authorities" (append ($config.authorities | default list) (dict "name" $authority)) }}{{ end }}
 {{- end }}
 {{- end }}

@@ -20,6 +20,9 @@ metadata:
     {{- if include "pinnace.defaultSigner" . | contains "peer" }}
     pinnace.dev/default-peer-signer: "true"
     {{- end }}
+    {{- if include "pinnace.defaultPodSigner" . }}
+    pinnace.dev/default-pod-signer: "true"
+    {{- end }}
     {{- with .Values.service.annotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -35,7 +35,9 @@
 {{- $defined := eq .Values.mode "standalone" | ternary (list "pinnace") list }}
 {{- range $config.authorities }}{{ $defined = append $defined .name }}{{ end }}
 {{- range concat ($config.signers | default list) ($config.podSigners | default list) }}
-{{- if not (has .authority $defined) }}
+{{- if and (eq .signerName "pinnace.dev/pods") (not .authority) }}
+{{- fail "signersConfig changes the signer pinnace.dev/pods, which this release does not have: set defaultPodSigner=true" }}
+{{- else if not (has .authority $defined) }}
 {{- fail (printf "the authority of signer %q must be one of signersConfig.authorities %v" .signerName $defined) }}
 {{- end }}
 {{- end }}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- with (.Values.signersConfig).podSigners }}
+{{- with (include "pinnace.signersConfig" . | fromYaml).podSigners }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 {{ include "pinnace.metadata" (list $ "pinnace:pod-signers") }}
