@@ -85,7 +85,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        scenario: [standalone, takeover, renamed, helm, older-host, clients, recovery, scaffold, simulation, etcd, failures, argocd]
+        scenario: [standalone, takeover, renamed, helm, older-host, production, recovery, scaffold, simulation, etcd, failures, argocd]
     steps:
     - uses: actions/checkout@v5
       with:

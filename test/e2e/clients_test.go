@@ -11,13 +11,6 @@ const (
 	workloadsSigner = "example.com/workloads"
 )
 
-// requestWithDefaults checks that one command gets a certificate after an installation with default values.
-func requestWithDefaults(sh *shell) {
-	sh.run(`kubectl wait --for=condition=Available --timeout=2m apiservices -l app.kubernetes.io/name=pinnace`)
-	sh.run(`pinnace certificate request web --dns=web.example.test --approve`)
-	sh.expect(`openssl verify -CAfile web-ca.crt -purpose sslserver -verify_hostname web.example.test web.crt`, "web.crt: OK")
-}
-
 func requestForService(sh *shell) {
 	sh.run(sh.docs(serviceTLSPage, "Request a certificate", 1))
 	sh.run(sh.docs(serviceTLSPage, "Request a certificate", 2))
