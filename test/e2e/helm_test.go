@@ -105,8 +105,8 @@ func emptyEtcd(sh *shell) {
 		sh.retry(`kubectl get events -n demo --field-selector=reason=SourceMissing,involvedObject.name=greeter -o name | grep .`)
 		recreateAgent(sh)
 	})
-	doctorReports(sh, "may be valid again")
-	sh.run(sh.run(`grep -o 'kubectl annotate.*' doctor.txt`))
+	doctorReports(sh, "accept-loss --database")
+	sh.run(`pinnace accept-loss --database --service=pinnace-system/pinnace`)
 	doctor(sh)
 }
 
