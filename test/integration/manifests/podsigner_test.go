@@ -79,6 +79,8 @@ func TestOnlyNewInstallationsGetThePodSigner(t *testing.T) {
 	t.Run("new", func(t *testing.T) {
 		c.expectPodSigner(t, "new", install+chart, true)
 		c.expectPodSigner(t, "new", upgrade+"--reset-values", true)
+		c.run(t, "kubectl delete service/pinnace -n=new")
+		c.expectPodSigner(t, "new", upgrade+"--reset-values", true)
 		c.expectPodSigner(t, "new", upgrade+"--set=defaultPodSigner=false", false)
 		c.expectPodSigner(t, "new", upgrade+"--reset-values", false)
 		c.run(t, "helm uninstall pinnace -n=new")

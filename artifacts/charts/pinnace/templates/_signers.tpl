@@ -17,7 +17,7 @@ etcd certificates.
 {{- if .Values.defaultSigner }}serving client peer{{ end }}
 {{- else if join " " .Values.extraArgs | contains "--signers-config" }}
 {{- else if .Release.IsUpgrade }}
-{{- $recorded := lookup "v1" "Service" .Release.Namespace "pinnace" | dig "metadata" "annotations" dict }}
+{{- $recorded := include "pinnace.recordingObject" . | fromJson | dig "metadata" "annotations" dict }}
 {{- if get $recorded "pinnace.dev/default-signer" }}serving{{ if get $recorded "pinnace.dev/default-client-signer" }} client{{ end }}
 {{- if get $recorded "pinnace.dev/default-peer-signer" }} peer{{ end }}{{ end }}
 {{- else if or (and (include "pinnace.bundledEtcd" .) .Values.etcd.generateCertificates) (include "pinnace.seesCluster" .) }}serving client peer
@@ -34,20 +34,41 @@ Helm can see the cluster, and finds no Service there. Under Argo CD, every sync 
 {{- $live := include "pinnace.seesCluster" . }}
 {{- $apis := .Capabilities.APIVersions }}
 {{- $supported := and ($apis.Has "certificates.k8s.io/v1/PodCertificateRequest") ($apis.Has "certificates.k8s.io/v1/ClusterTrustBundle") }}
-{{- $service := lookup "v1" "Service" .Release.Namespace "pinnace" }}
+{{- $existing := include "pinnace.recordingObject" . | fromJson }}
 {{- if kindIs "bool" $wanted }}
 {{- if and $wanted $live (not $supported) }}
 {{- fail "defaultPodSigner=true requires Kubernetes 1.37 or later: the cluster does not serve PodCertificateRequest and ClusterTrustBundle in certificates.k8s.io/v1" }}
 {{- end }}
 {{- if $wanted }}pods{{ end }}
 {{- else if join " " .Values.extraArgs | contains "--signers-config" }}
-{{- else if $service }}
-{{- if dig "metadata" "annotations" "pinnace.dev/default-pod-signer" "" $service }}pods{{ end }}
+{{- else if $existing }}
+{{- if dig "metadata" "annotations" "pinnace.dev/default-pod-signer" "" $existing }}pods{{ end }}
 {{- else if and .Release.IsInstall $live $supported (include "pinnace.defaultSigner" .) }}pods
 {{- end }}
 {{- else if eq (toString $wanted) "true" }}
 {{- fail "defaultPodSigner=true requires mode=renamed" }}
 {{- end }}
+{{- end }}
+
+{{/* The annotations that record the default signers. The Service and the signers' ConfigMap both have them, so that either can be lost. */}}
+{{- define "pinnace.defaultSignerRecord" -}}
+{{- if include "pinnace.defaultSigner" . }}
+pinnace.dev/default-signer: "true"
+{{- end }}
+{{- if include "pinnace.defaultSigner" . | contains "client" }}
+pinnace.dev/default-client-signer: "true"
+{{- end }}
+{{- if include "pinnace.defaultSigner" . | contains "peer" }}
+pinnace.dev/default-peer-signer: "true"
+{{- end }}
+{{- if include "pinnace.defaultPodSigner" . }}
+pinnace.dev/default-pod-signer: "true"
+{{- end }}
+{{- end }}
+
+{{/* The object with that record in the cluster, as JSON. It is empty if the release has neither. */}}
+{{- define "pinnace.recordingObject" -}}
+{{- lookup "v1" "Service" .Release.Namespace "pinnace" | default (lookup "v1" "ConfigMap" .Release.Namespace "pinnace-signers") | toJson }}
 {{- end }}
 
 {{/*
@@ -121,7 +142,7 @@ kind: SignersConfiguration
 {{- end }}
 
 {{/*
-The annotations of Pinnace's pods, as YAML. A running server ignores an invalid signers file, but a new one does not start. The checksum
+The annotations of Pinnace's pods, as YAML. With an invalid signers file, a running server only pauses signers, but a new one does not start. The checksum
 replaces the pods, so that such a file fails the upgrade instead of a later restart.
 */}}
 {{- define "pinnace.podAnnotations" -}}

@@ -11,18 +11,7 @@ metadata:
   labels: {{- include "pinnace.labels" (list $ "pinnace" .Values.service.labels) | nindent 4 }}
   annotations:
     pinnace.dev/storage: {{ include "pinnace.storage" . | quote }}
-    {{- if include "pinnace.defaultSigner" . }}
-    pinnace.dev/default-signer: "true"
-    {{- end }}
-    {{- if include "pinnace.defaultSigner" . | contains "client" }}
-    pinnace.dev/default-client-signer: "true"
-    {{- end }}
-    {{- if include "pinnace.defaultSigner" . | contains "peer" }}
-    pinnace.dev/default-peer-signer: "true"
-    {{- end }}
-    {{- if include "pinnace.defaultPodSigner" . }}
-    pinnace.dev/default-pod-signer: "true"
-    {{- end }}
+    {{- with include "pinnace.defaultSignerRecord" . }}{{ trim . | nindent 4 }}{{ end }}
     {{- with .Values.service.annotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

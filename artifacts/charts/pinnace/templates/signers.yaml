@@ -7,6 +7,9 @@
 apiVersion: v1
 kind: ConfigMap
 {{ include "pinnace.metadata" (list $ "pinnace-signers" $.Release.Namespace) }}
+  {{- with include "pinnace.defaultSignerRecord" $ }}
+  annotations: {{- trim . | nindent 4 }}
+  {{- end }}
 data:
   signers.yaml: |
     {{- . | nindent 4 }}
