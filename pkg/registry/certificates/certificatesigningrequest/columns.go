@@ -114,7 +114,8 @@ func sansCell(sans []x509name.SAN, total int) string {
 	room := maxSANBytes
 	for _, san := range sans {
 		text := san.String()
-		if room -= len(text); room < 0 {
+		room -= len(text)
+		if room < 0 {
 			break
 		}
 		texts = append(texts, text)
