@@ -37,6 +37,7 @@ const (
 	podDenied lack = iota
 	signerUnserved
 	signerStalled
+	notRequested
 	noBundle
 	foreignWait
 )
@@ -57,12 +58,27 @@ func podCertificates(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	history, err := insp.podRequests(ctx)
+	history, err := insp.podRequests(ctx, catalog)
 	if err != nil {
 		return nil, err
 	}
-	faults := map[podFault][]types.NamespacedName{}
-	checked := 0
+	answering := len(catalog.answering)
+	faults, checked, err := insp.scanPods(ctx, history, catalog)
+	if err == nil && len(faults) > 0 && len(catalog.answering) > answering {
+		// A pod has shown that another program serves a signer, which also clears the pods before it.
+		faults, checked, err = insp.scanPods(ctx, history, catalog)
+	}
+	if err == nil && len(faults) == 0 && checked > 0 {
+		return []Finding{{Status: OK, Message: fmt.Sprintf("no pod lacks a certificate; checked %d with a volume for one", checked)}}, nil
+	}
+	return insp.describePodFaults(ctx, faults, catalog), err
+}
+
+// scanPods groups the pods by fault, and counts those with a volume for a certificate. It adds to catalog.answering.
+func (insp *inspection) scanPods(
+	ctx context.Context, history requestHistory, catalog signerCatalog,
+) (faults map[podFault][]types.NamespacedName, checked int, err error) {
+	faults = map[podFault][]types.NamespacedName{}
 	err = eachItem(ctx, insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List, func(pod *corev1.Pod) {
 		if !poddenials.IsActive(pod) {
 			return
@@ -70,14 +86,37 @@ func podCertificates(ctx context.Context, insp *inspection) ([]Finding, error) {
 		if slices.ContainsFunc(poddenials.Sources(pod), func(s corev1.VolumeProjection) bool { return s.PodCertificate != nil }) {
 			checked++
 		}
+		for _, source := range poddenials.Sources(pod) {
+			if source.PodCertificate != nil && hasMountedVolumes(pod) {
+				catalog.noteAnswer(source.PodCertificate.SignerName)
+			}
+		}
 		for _, fault := range history.faultsOf(pod, catalog) {
 			faults[fault] = append(faults[fault], types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name})
 		}
 	})
-	if err == nil && len(faults) == 0 && checked > 0 {
-		return []Finding{{Status: OK, Message: fmt.Sprintf("no pod lacks a certificate; checked %d with a volume for one", checked)}}, nil
+	return faults, checked, err
+}
+
+// hasMountedVolumes reports whether a pod has had its certificates. It stays Pending while it pulls images or runs init
+// containers, which can outlast its requests.
+func hasMountedVolumes(pod *corev1.Pod) bool {
+	hasSandbox := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
+	})
+	hasContainer := slices.ContainsFunc(pod.Status.InitContainerStatuses, func(s corev1.ContainerStatus) bool { return s.ImageID != "" })
+	return pod.Status.Phase == corev1.PodRunning || hasSandbox || hasContainer
+}
+
+// scheduledBefore reports whether a pod had its node at a time.
+func scheduledBefore(pod *corev1.Pod, t time.Time) bool {
+	since := pod.CreationTimestamp // a pod that was created with its node can lack the condition
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled {
+			since = c.LastTransitionTime
+		}
 	}
-	return insp.describePodFaults(ctx, faults, catalog), err
+	return pod.Spec.NodeName != "" && since.Time.Before(t)
 }
 
 // eachItem visits a list page by page, so that memory use does not grow with the cluster.
@@ -100,13 +139,20 @@ func (insp *inspection) denialRecord() poddenials.Record {
 
 // requestHistory is what the requests and the server's record show about each pod and signer.
 type requestHistory struct {
+	// overdue is the time before which a wait must have begun to count.
+	overdue    time.Time
+	requested  sets.Set[poddenials.Key]
 	waiting    sets.Set[poddenials.Key]
 	denials    map[poddenials.Key]poddenials.Denial
 	lastIssued map[poddenials.Key]time.Time
 }
 
-func (insp *inspection) podRequests(ctx context.Context) (requestHistory, error) {
-	h := requestHistory{waiting: sets.New[poddenials.Key](), denials: map[poddenials.Key]poddenials.Denial{}, lastIssued: map[poddenials.Key]time.Time{}}
+// podRequests also adds to catalog.answering.
+func (insp *inspection) podRequests(ctx context.Context, catalog signerCatalog) (requestHistory, error) {
+	h := requestHistory{
+		overdue: time.Now().Add(insp.clockOffset - poddenials.WaitGrace), requested: sets.New[poddenials.Key](), waiting: sets.New[poddenials.Key](),
+		denials: map[poddenials.Key]poddenials.Denial{}, lastIssued: map[poddenials.Key]time.Time{},
+	}
 	recorded, err := insp.denialRecord().Read(ctx)
 	if err != nil {
 		return h, err
@@ -114,16 +160,18 @@ func (insp *inspection) podRequests(ctx context.Context) (requestHistory, error)
 	for _, denial := range recorded {
 		h.denials[denial.Key] = denial
 	}
-	overdue := time.Now().Add(insp.clockOffset - poddenials.WaitGrace)
 	return h, eachItem(ctx, insp.Kube.CertificatesV1().PodCertificateRequests(metav1.NamespaceAll).List, func(request *certificatesv1.PodCertificateRequest) {
 		key, created := poddenials.KeyOf(request), request.CreationTimestamp.Time
+		h.requested.Insert(key)
 		if denial, found := poddenials.Of(request); found && created.After(h.denials[key].Time.Time) {
 			h.denials[key] = denial
 		}
 		if poddenials.IsIssued(request) && created.After(h.lastIssued[key]) {
 			h.lastIssued[key] = created
 		}
-		if poddenials.IsPending(request) && created.Before(overdue) {
+		if !poddenials.IsPending(request) {
+			catalog.noteAnswer(key.Signer)
+		} else if created.Before(h.overdue) {
 			h.waiting.Insert(key)
 		}
 	})
@@ -150,8 +198,8 @@ func (h requestHistory) faultsOf(pod *corev1.Pod, catalog signerCatalog) []podFa
 		fault := podFault{signer: source.PodCertificate.SignerName, started: started}
 		key := poddenials.Key{UID: pod.UID, Signer: fault.signer}
 		denial, wasDenied := h.denials[key]
-		switch served, owned := catalog.forPods.Has(fault.signer), catalog.owns(fault.signer); {
-		case owned && !served:
+		switch served := catalog.forPods.Has(fault.signer); {
+		case !served && catalog.owns(fault.signer) && !catalog.answering.Has(fault.signer):
 			fault.lack = signerUnserved
 		case wasDenied && denial.Affects(pod, h.lastIssued[key]) && !catalog.foreign.Has(fault.signer):
 			fault.lack, fault.message = podDenied, denial.Message
@@ -159,6 +207,8 @@ func (h requestHistory) faultsOf(pod *corev1.Pod, catalog signerCatalog) []podFa
 			fault.lack = signerStalled
 		case h.waiting.Has(key):
 			fault.lack = foreignWait
+		case served && !h.requested.Has(key) && scheduledBefore(pod, h.overdue) && !hasMountedVolumes(pod):
+			fault.lack = notRequested
 		default:
 			continue
 		}
@@ -208,6 +258,12 @@ func (insp *inspection) describePodFault(ctx context.Context, fault podFault, po
 		return Finding{Status: Problem, Message: describe(catalog.whyUnserved(fault.signer)), Remedy: catalog.correction()}
 	case signerStalled:
 		return Finding{Status: Problem, Message: describe("has not responded"), Remedy: "check the log of Pinnace's leader", Command: insp.logsCommand(ctx)}
+	case notRequested:
+		return Finding{
+			Status: Problem, Message: describe("has no PodCertificateRequest"),
+			Remedy:  "look for the cause in the pod's Events, such as a node without the feature, a webhook's refusal or a deleted service account",
+			Command: "kubectl --namespace " + pods[0].Namespace + " describe pod " + pods[0].Name,
+		}
 	case noBundle:
 		return Finding{
 			Status: Problem, Message: describe("has no ClusterTrustBundle in certificates.k8s.io"),

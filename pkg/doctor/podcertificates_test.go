@@ -68,9 +68,11 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 func TestPodCertificates(t *testing.T) {
 	t.Parallel()
 	const (
-		signer  = "example.com/pods"
-		healthy = `ok no pod lacks a certificate; checked 1 with a volume for one`
-		denied  = `problem signer "example.com/pods" denied pod shop/web: "only for cart\\x1b"; `
+		signer    = "example.com/pods"
+		healthy   = `ok no pod lacks a certificate; checked 1 with a volume for one`
+		denied    = `problem signer "example.com/pods" denied pod shop/web: "only for cart\\x1b"; `
+		mesh      = "example.com/mesh"
+		noRequest = `problem signer "example.com/pods" of pod shop/web has no PodCertificateRequest; it cannot start → .*: kubectl --namespace shop describe pod web`
 		// A time in the future stays recent however slowly the test runs.
 		recent = -time.Hour
 	)
@@ -91,6 +93,18 @@ func TestPodCertificates(t *testing.T) {
 				"message": "only for cart\u001b", "time": "2020-01-01T00:00:00Z"}]`},
 		}
 	}
+	scheduled := func(age time.Duration, signer string, reached ...corev1.PodConditionType) *corev1.Pod {
+		pod := pending(signer)
+		pod.Spec.NodeName = "node"
+		for _, kind := range append(reached, corev1.PodScheduled) {
+			pod.Status.Conditions = append(pod.Status.Conditions,
+				corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-age))})
+		}
+		return pod
+	}
+	assigned, initializing := pending(signer), scheduled(time.Hour, signer)
+	assigned.Spec.NodeName = "node"
+	initializing.Status.InitContainerStatuses = []corev1.ContainerStatus{{ImageID: "init"}}
 	type objects = []runtime.Object
 	var many, manySigners objects
 	for i := range 30 {
@@ -117,6 +131,27 @@ func TestPodCertificates(t *testing.T) {
 		},
 		"another program's signer":      {objects{running("other.example/pods")}, healthy},
 		"another program in the domain": {objects{running("example.com/mesh"), hostBundle("example.com/mesh", "mesh")}, healthy},
+
+		"no request":                        {objects{scheduled(time.Hour, signer)}, noRequest},
+		"no request from a silent node":     {objects{assigned}, noRequest},
+		"not scheduled":                     {objects{pending(signer)}, healthy},
+		"just scheduled":                    {objects{scheduled(recent, signer)}, healthy},
+		"scheduled and issued":              {objects{scheduled(time.Hour, signer), podRequest(signer, time.Hour, "Issued")}, healthy},
+		"scheduled and just requested":      {objects{scheduled(time.Hour, signer), podRequest(signer, recent, "")}, healthy},
+		"pulling after the request is gone": {objects{scheduled(time.Hour, signer, corev1.PodReadyToStartContainers)}, healthy},
+		"initializing after it is gone":     {objects{initializing}, healthy},
+
+		"no bundle, but issued":  {objects{pending(mesh), podRequest(mesh, time.Hour, "Issued")}, healthy},
+		"no bundle, but running": {objects{running(mesh)}, healthy},
+		"no bundle, but another pod runs": {
+			objects{pending(mesh), workloadPod("worker", corev1.PodRunning, mesh)}, `ok no pod lacks a certificate; checked 2 .*`,
+		},
+		"no bundle, and no renewal": {
+			objects{running(mesh), podRequest(mesh, time.Hour, "")}, `warning signer "example.com/mesh" of pod shop/web has not responded, and is not .*`,
+		},
+		"issued by a former signer": {
+			objects{running(mesh), podRequest(mesh, time.Hour, "Issued"), hostBundle(mesh, "pinnace")}, `problem .* is no longer configured; .*`,
+		},
 		"a stalled signer": {
 			objects{pending(signer), podRequest(signer, time.Hour, "")},
 			`problem signer "example.com/pods" of pod shop/web has not responded; it cannot start → check the log .*`,

@@ -26,11 +26,14 @@ type signerCatalog struct {
 	published, foreign sets.Set[string]
 	// domains are the domains of Pinnace's signers. It is empty unless doctor knows every signer that Pinnace serves in the cluster.
 	domains sets.Set[string]
+	// answering are the signers in those domains that have responded to a pod, although Pinnace is not known to have served them.
+	answering sets.Set[string]
 }
 
 func (insp *inspection) signerCatalog(ctx context.Context) (signerCatalog, error) {
 	c := signerCatalog{
 		forPods: sets.New[string](), forCSRs: sets.New[string](), published: sets.New[string](), foreign: sets.New[string](), domains: sets.New[string](),
+		answering: sets.New[string](),
 	}
 	bundles, err := insp.Kube.CertificatesV1().ClusterTrustBundles().List(ctx, metav1.ListOptions{})
 	if err != nil {
@@ -98,6 +101,13 @@ func signerDomain(name string) string {
 // owns reports whether no other program can be expected to serve a signer.
 func (c signerCatalog) owns(signer string) bool {
 	return c.forPods.Has(signer) || (c.domains.Has(signerDomain(signer)) && !c.foreign.Has(signer))
+}
+
+// noteAnswer records that a signer has responded to a pod. Another program need not publish a bundle, so only this may reveal it.
+func (c signerCatalog) noteAnswer(signer string) {
+	if c.owns(signer) && !c.forPods.Has(signer) && !c.published.Has(signer) {
+		c.answering.Insert(signer)
+	}
 }
 
 // whyUnserved completes the sentence "the signer ...".
