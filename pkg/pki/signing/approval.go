@@ -25,11 +25,12 @@ type Verdict struct {
 	Unmatched []error
 }
 
-// Explanation returns the reasons in Failed, Unauthorized and Unmatched, each preceded by "; ".
+// Explanation returns the reasons in Failed, Unauthorized and Unmatched, each preceded by "; ". They can quote the CSR, so each
+// is escaped and shortened.
 func (v Verdict) Explanation() string {
 	var text strings.Builder
 	for _, err := range slices.Concat(v.Failed, v.Unauthorized, v.Unmatched) {
-		fmt.Fprintf(&text, "; %v", err)
+		text.WriteString("; " + shorten(escaped(strings.TrimSpace(err.Error())), maxMessageBytes))
 	}
 	return text.String()
 }

@@ -6,6 +6,7 @@ package signing_test
 import (
 	"crypto/x509/pkix"
 	"errors"
+	"strings"
 	"testing"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -72,6 +73,24 @@ func TestApprovalMessages(t *testing.T) {
 		verdict, err := signer.Approve(request{username: "ann"}.csr(t), nil)
 		if got := verdict.Explanation(); got != want || err != nil {
 			t.Errorf("%s: got %q and %v, want %q", rules, got, err, want)
+		}
+	}
+}
+
+func TestApprovalMessagesAreShortAndPrintable(t *testing.T) {
+	t.Parallel()
+	signer := customSigner(t, `approval: [{name: a, expression: "false", messageExpression: "request.username"}]`).Find("example.com/robots")
+	const prefix = `rule "a": `
+	for username, want := range map[string]string{
+		"Zoë \"Z\"":               `Zoë "Z"`,
+		"a\x1b[2J\nb\u202e":       `a\x1b[2J\nb\u202e`,
+		"a block of YAML\n":       "a block of YAML",
+		strings.Repeat("é", 5000): strings.Repeat("é", (1024-len(prefix))/2) + "…",
+		strings.Repeat("\a", 900): strings.Repeat(`\a`, (1024-len(prefix))/2) + "…",
+	} {
+		verdict, err := signer.Approve(request{username: username}.csr(t), nil)
+		if got := verdict.Explanation(); got != "; "+prefix+want || err != nil {
+			t.Errorf("got %.60q (%d bytes) and %v, want the message %.60q (%d bytes)", got, len(got), err, want, len(want))
 		}
 	}
 }
