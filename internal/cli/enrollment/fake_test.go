@@ -61,6 +61,8 @@ type fakeServer struct {
 	// direct makes the server accept CertificateIssuances, whose certificates renew themselves. Otherwise it lacks that kind.
 	direct bool
 	token  *pkiv1alpha1.EnrollmentToken
+	// declined, if set, is the cause of a 403 response to every CertificateIssuance.
+	declined *metav1.StatusCause
 	// rejection, if set, is the message of a 401 response to every request with a bearer token.
 	rejection string
 	keys      []pkiv1alpha1.AuthorityKey
@@ -142,6 +144,14 @@ func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(metav1.Status{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
 			Code: http.StatusUnauthorized, Reason: metav1.StatusReasonUnauthorized, Message: s.rejection,
+		})
+		return
+	}
+	if s.declined != nil && path.Base(r.URL.Path) == "certificateissuances" {
+		w.WriteHeader(http.StatusForbidden)
+		_ = json.NewEncoder(w).Encode(metav1.Status{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
+			Code: http.StatusForbidden, Reason: metav1.StatusReasonForbidden, Details: &metav1.StatusDetails{Causes: []metav1.StatusCause{*s.declined}},
 		})
 		return
 	}

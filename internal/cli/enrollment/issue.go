@@ -32,6 +32,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
@@ -135,11 +136,16 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	resumed := csr != nil
 	// A user who may not read CSRs has none to resume, but may still be allowed to create a CertificateIssuance.
 	if !resumed && !o.ViaCSR && (err == nil || apierrors.IsForbidden(err)) {
-		if direct, err := o.issueDirectly(ctx, group, want); !caclient.IsDeclined(err) {
+		direct, err := o.issueDirectly(ctx, group, want)
+		if !caclient.IsDeclined(err) {
 			if refusal != nil {
 				o.Report("Made a new request, because %v", refusal)
 			}
 			return direct, err
+		}
+		// The CSR's Event has the same text, but few requesters may read it.
+		if cause, found := apierrors.StatusCause(err, pkiv1alpha1.CauseApprovalRequired); found {
+			o.Report("The request needs approval: %s", cause.Message)
 		}
 	}
 	if err == nil && !resumed {

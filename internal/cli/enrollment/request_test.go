@@ -11,12 +11,14 @@ import (
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -108,6 +110,23 @@ func TestRequest(t *testing.T) {
 		request.Key.New = true
 		s.succeeds(request)
 		wantEqual(t, "same key", certfiles.SameKey(old.PublicKey, s.installed().PublicKey), false)
+	})
+}
+
+func TestRequestSaysWhyItNeedsApproval(t *testing.T) {
+	t.Parallel()
+	const why = `no approval rule of signer pinnace.dev/serving matches; rule "team": use a name in your namespace`
+	withServer(t, "no rule matches", func(t *testing.T, s *fakeServer) {
+		s.declined = &metav1.StatusCause{Type: pkiv1alpha1.CauseApprovalRequired, Message: why}
+		request := s.request()
+		request.Approve = false
+		s.fails(request, "while waiting for approval of CSR web")
+		wantEqual(t, "first message", s.messages[0], "The request needs approval: "+why)
+	})
+	withServer(t, "an external signer", func(t *testing.T, s *fakeServer) {
+		s.declined = &metav1.StatusCause{Type: pkiv1alpha1.CauseSignerNotServed, Message: "not served"}
+		s.succeeds(s.request())
+		wantEqual(t, "messages", s.messages, nil)
 	})
 }
 
