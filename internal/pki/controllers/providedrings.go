@@ -11,8 +11,10 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/files/reloadstatus"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
@@ -102,7 +104,7 @@ func (s *signerLoader) fileProblem(authority string) error {
 	return nil
 }
 
-// setRejectedFiles logs each new cause. The caller holds mu.
+// setRejectedFiles logs each new cause, and reports the certificate files as failed reloads. The caller holds mu.
 func (s *signerLoader) setRejectedFiles(ctx context.Context, rejected map[string]error) {
 	for authority, err := range rejected {
 		if fmt.Sprint(s.rejectedFiles[authority]) != err.Error() {
@@ -110,7 +112,16 @@ func (s *signerLoader) setRejectedFiles(ctx context.Context, rejected map[string
 				"authority", authority, "cause", keyprogram.Describe(err))
 		}
 	}
-	s.rejectedFiles = rejected
+	paths := sets.New[string]()
+	for _, authority := range s.config.Authorities {
+		if rejected[authority.Name] != nil {
+			paths.Insert(authority.CertificateFile)
+		}
+	}
+	for path := range paths.Union(s.rejectedPaths) {
+		reloadstatus.SetRejected(path, paths.Has(path))
+	}
+	s.rejectedFiles, s.rejectedPaths = rejected, paths
 }
 
 // retryRejectedFiles checks them again, because a device can return and a certificate can become valid.

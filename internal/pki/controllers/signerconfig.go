@@ -77,6 +77,8 @@ type signerLoader struct {
 	// fileCAs holds what the files of each CA contained, and rejectedFiles why some of them are not in use.
 	fileCAs       map[string]certgen.CA
 	rejectedFiles map[string]error
+	// rejectedPaths are the certificate files of the CAs in rejectedFiles.
+	rejectedPaths sets.Set[string]
 	// suspended says why each suspended CA is so.
 	suspended map[string]error
 	// starting is true until checkFilesAtStartup. No first copy of a CA is stored, because its files may yet be rejected.

@@ -279,8 +279,8 @@ groups:
     annotations:
       summary: '{{ $labels.instance }} ({{ $labels.job }}) cannot reload {{ $labels.file }}.'
       description: >-
-        The change has not taken effect, and the server cannot restart with this file. Search the server log for "Failed to reload
-        file", and correct it. See docs/operations/troubleshooting.md#a-configuration-change-has-no-effect.
+        The change has not taken effect, and a restart may fail. Search the server log for "Failed to reload file" or "The changed
+        files of a CA are unusable", and correct the file. See docs/operations/troubleshooting.md#a-configuration-change-has-no-effect.
 
   # Only the leader has this series, so the range bridges a change of leader.
   - alert: PinnaceDaemonSetNotProjected
