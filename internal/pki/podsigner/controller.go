@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,7 +51,7 @@ type Controller struct {
 	Roots func(authority string) []*x509.Certificate
 }
 
-// Run signs requests until ctx is done. Without pod signers it makes no API calls, and so needs no permissions.
+// Run signs requests until ctx is done. Without pod signers it needs no permissions.
 func (c Controller) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		// Restart all signers after a configuration reload. At startup, a signer publishes its CA before it signs any request.
@@ -58,6 +59,8 @@ func (c Controller) Run(ctx context.Context) {
 		var wg sync.WaitGroup
 		if signers := c.Signers().PodSigners(); len(signers) > 0 {
 			wg.Go(func() { c.serveAll(configCtx, signers) })
+		} else {
+			wg.Go(func() { c.countWaiting(configCtx) })
 		}
 		select {
 		case <-ctx.Done():
@@ -85,6 +88,32 @@ func (c Controller) serveAll(ctx context.Context, signers []*signing.PodSigner) 
 	wg.Go(func() { newMonitor(c.Client, c.Service, names).run(ctx, requests) })
 	requests.RunWithContext(ctx)
 	wg.Wait()
+}
+
+// countWaiting runs only the monitor, as soon as the server may watch the requests. That permission is optional, so its lack is no error.
+func (c Controller) countWaiting(ctx context.Context) {
+	for !c.may(ctx, "list") || !c.may(ctx, "watch") || c.checkHostAPIs(ctx) != nil {
+		if !sleep.For(ctx, maxRetry) {
+			return
+		}
+	}
+	requests := newInformer(c.Client, nil)
+	var wg sync.WaitGroup
+	wg.Go(func() { newMonitor(c.Client, c.Service, nil).run(ctx, requests) })
+	requests.RunWithContext(ctx)
+	wg.Wait()
+}
+
+// may asks for a permission on all requests, because trying it would fill the audit log with refusals.
+func (c Controller) may(ctx context.Context, verb string) bool {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	review, err := c.Client.AuthorizationV1().SelfSubjectAccessReviews().Create(ctx, &authorizationv1.SelfSubjectAccessReview{
+		Spec: authorizationv1.SelfSubjectAccessReviewSpec{
+			ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: verb, Group: certificatesv1.GroupName, Resource: "podcertificaterequests"},
+		},
+	}, metav1.CreateOptions{})
+	return err == nil && review.Status.Allowed
 }
 
 func (c Controller) serve(ctx context.Context, signer *signing.PodSigner, requests cache.SharedIndexInformer) {

@@ -80,6 +80,9 @@ func (m *monitor) run(ctx context.Context, informer cache.SharedIndexInformer) {
 }
 
 func (m *monitor) updateDenied(ctx context.Context, requests []*certificatesv1.PodCertificateRequest) error {
+	if len(m.signers) == 0 {
+		return nil // nothing denies, and the server may read neither pods nor the record
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	loadErr := m.load(ctx)

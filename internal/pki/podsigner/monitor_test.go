@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,6 +24,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/poddenials"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const testSigner = "example.com/pods"
@@ -68,6 +71,36 @@ func TestWaitingPodsAreCounted(t *testing.T) {
 		m.export(requests)
 		wantLacking(t, testSigner, stateWaiting, 1)
 		wantLacking(t, otherSigners, stateWaiting, 2)
+	})
+}
+
+func TestWaitingPodsAreCountedWithoutPodSigners(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		lacking().Reset()
+		host := fake.NewClientset(testRequest("web", testSigner, ""))
+		host.Resources = []*metav1.APIResourceList{{
+			GroupVersion: "certificates.k8s.io/v1", APIResources: []metav1.APIResource{{Name: "podcertificaterequests"}, {Name: "clustertrustbundles"}},
+		}}
+		var allowed atomic.Bool
+		host.PrependReactor("create", "selfsubjectaccessreviews", func(clienttesting.Action) (bool, runtime.Object, error) {
+			return true, &authorizationv1.SelfSubjectAccessReview{Status: authorizationv1.SubjectAccessReviewStatus{Allowed: allowed.Load()}}, nil
+		})
+		wantUnused := func(resource string) {
+			for _, action := range host.Actions() {
+				if action.GetResource().Resource == resource {
+					t.Errorf("the controller may not %s %s", action.GetVerb(), resource)
+				}
+			}
+		}
+		go Controller{Client: host, Signers: func() *signing.Signers { return &signing.Signers{} }}.Run(t.Context())
+		time.Sleep(3 * maxRetry)
+		wantUnused("podcertificaterequests")
+
+		allowed.Store(true)
+		time.Sleep(3 * maxRetry)
+		synctest.Wait()
+		wantLacking(t, otherSigners, stateWaiting, 1)
+		wantUnused("configmaps")
 	})
 }
 

@@ -14,6 +14,16 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
+func TestAlertsLetTheServerCountWaitingPods(t *testing.T) {
+	t.Parallel()
+	const only = "--show-only=templates/rbac/waiting-pods.yaml"
+	expectRejected(t, "could not find template", only)
+	granted := objects(t, renderChart(t, only, "--set=monitoring.alerts.enabled=true"))
+	if len(granted) != 2 || granted[0].GetKind() != "ClusterRole" || granted[1].GetKind() != "ClusterRoleBinding" {
+		t.Errorf("got %v, want a ClusterRole and its binding", granted)
+	}
+}
+
 func TestChartInstallsAlertsAndDashboard(t *testing.T) {
 	t.Parallel()
 	read := func(name string) []byte {
