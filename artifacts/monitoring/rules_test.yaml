@@ -69,7 +69,7 @@ tests:
       exp_annotations:
         summary: A CSR for example.com/web was approved 6m 0s ago and has no certificate (pinnace).
         description: >-
-          Find the CSR that is Approved but not Issued with "kubectl get csr", and read its Events with "kubectl describe csr". An
+          Find the CSR that is Approved but not Issued with "kubectl get csr", or pcsr in a cluster, and describe it for its Events. An
           expired CA must be replaced. If there is no Event, check the server log for leader election and etcd errors. See
           docs/operations/troubleshooting.md#csr-events.
 

@@ -17,6 +17,6 @@ spec:
   - name: roots
     projected:
       sources:
-      # Only values.yaml adds this signer.
+      # Only the values.yaml in this folder adds this signer.
       - clusterTrustBundle: {signerName: example.com/services, labelSelector: {}, path: services.crt, optional: true}
       - clusterTrustBundle: {signerName: pinnace.dev/pods, labelSelector: {}, path: pods.crt}

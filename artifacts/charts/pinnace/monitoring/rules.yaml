@@ -37,7 +37,7 @@ groups:
     annotations:
       summary: A CSR for {{ $labels.signer }} was approved {{ $value | humanizeDuration }} ago and has no certificate ({{ $labels.job }}).
       description: >-
-        Find the CSR that is Approved but not Issued with "kubectl get csr", and read its Events with "kubectl describe csr". An
+        Find the CSR that is Approved but not Issued with "kubectl get csr", or pcsr in a cluster, and describe it for its Events. An
         expired CA must be replaced. If there is no Event, check the server log for leader election and etcd errors. See
         docs/operations/troubleshooting.md#csr-events.
 
@@ -49,7 +49,7 @@ groups:
     annotations:
       summary: A CSR for an unconfigured signer was approved {{ $value | humanizeDuration }} ago and has no certificate ({{ $labels.job }}).
       description: >-
-        Find it with "kubectl get csr". If Pinnace should sign it, add the signer to --signers-config. If an external signer
+        Find it with "kubectl get csr", or pcsr in a cluster. If Pinnace should sign it, add the signer to --signers-config. If an external signer
         should, check that it is running. If the signer name is wrong, delete the CSR. See
         docs/operations/troubleshooting.md#csr-events.
 
@@ -61,7 +61,7 @@ groups:
       summary: Signing for {{ $labels.signer }} failed {{ printf "%.0f" $value }} times in 15 minutes with reason {{ $labels.reason }} ({{ $labels.job }}).
       description: >-
         The reason Error is a server-side failure that is retried; check the server log. Any other reason means that the signer
-        rejects the CSRs. "kubectl get csr" shows the requester, and the Failed condition names the rule. Fix the client or the
+        rejects the CSRs. "kubectl get csr", or pcsr in a cluster, shows the requester, and the Failed condition names the rule. Fix the client or the
         rule. See docs/operations/troubleshooting.md#csr-events.
 
   # Distributing a new CA to all clients can take weeks. Aggregated mode rotates its CA 243 days before expiry, so there this
