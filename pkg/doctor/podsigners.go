@@ -88,7 +88,7 @@ func (insp *inspection) addConfiguredSigners(ctx context.Context, c signerCatalo
 // hasOtherInstallation reports whether another server in the cluster may have signers that look like this one's.
 func (insp *inspection) hasOtherInstallation() bool {
 	return slices.ContainsFunc(insp.all, func(s apiService) bool {
-		isPKI := strings.HasPrefix(s.Spec.Group, "pki.") && s.Spec.Version == pkiv1alpha1.SchemeGroupVersion.Version
+		isPKI := strings.HasPrefix(s.Spec.Group, "pki.") && s.Spec.Version == pkiv1alpha1.GroupVersion.Version
 		return isPKI && s.Spec.Service != nil && !insp.pointsToService(&s)
 	})
 }

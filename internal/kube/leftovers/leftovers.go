@@ -19,7 +19,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 )
 
-// KeepAnnotation, with the value "true", asks the server to give a leftover to the current namespace of its name.
+// KeepAnnotation asks the server to give a leftover to the current namespace of its name. Its value must be "true".
 const KeepAnnotation = "pinnace.dev/keep-in-namespace"
 
 // clockTolerance allows for a difference between the two servers' clocks, which earlier releases did not correct. It hides no

@@ -129,9 +129,10 @@ func (c *busyCluster) testRestart(t *testing.T) {
 	c.restartPods(t)
 	c.awaitCommand(t, requestCertificate, 0, "Issued certificate")
 	source := c.objects.source(t, "restarted")
-	source.create("")
+	source.expectError(c.config, source.createCall(""), http.StatusInternalServerError, "failing.example.com") // as for apps/v1
 
 	c.objects.kubectl(t, "", "delete", "validatingwebhookconfigurations/failing")
+	c.awaitCode(t, http.StatusCreated, source.createCall(""))
 	source.awaitRollout()
 }
 

@@ -43,7 +43,8 @@ func withoutVolatileFields(t *testing.T, text string) any {
 	text = regexp.MustCompile(`"(uid|resourceVersion|creationTimestamp|deletionTimestamp|time|lastUpdateTime|lastTransitionTime|storageVersionHash)": ?"[^"]+"`).
 		ReplaceAllString(text, `"$1":"X"`)
 	// Without projection, a renamed DaemonSet says that it runs no pods.
-	text = regexp.MustCompile(`,\s*"conditions": ?\[[^\]]*"NamespaceNotEnabled"[^\]]*\]`).ReplaceAllString(text, "")
+	const notEnabled = `"conditions": ?\[[^\]]*"NamespaceNotEnabled"[^\]]*\]`
+	text = regexp.MustCompile(`,\s*`+notEnabled+"|"+notEnabled+",").ReplaceAllString(text, "")
 	text = regexp.MustCompile(`"(\d+[dhms])+"`).ReplaceAllString(text, `"age"`)
 	var out any
 	if err := json.Unmarshal([]byte(text), &out); err != nil {
