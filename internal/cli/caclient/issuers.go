@@ -17,8 +17,9 @@ import (
 // Issuer is a CA key that can be recognized in certificates and CRLs.
 type Issuer struct {
 	pkiv1alpha1.AuthorityKey
-	// intermediate is the key's certificate, unless that is a root. Successive intermediates can have the same subject.
-	intermediate *x509.Certificate
+	// certificate is the key's own, if known. Successive intermediates can have the same subject, and so can a lost root and its
+	// replacement.
+	certificate *x509.Certificate
 }
 
 // IssuerSet finds the CA key that has signed something.
@@ -41,8 +42,8 @@ func issuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) 
 		for _, key := range authority.Status.Keys {
 			issuer := Issuer{AuthorityKey: key}
 			// The status of an older server lacks the intermediates.
-			if chain := ChainOf(key); IsIntermediate(key) && certid.Key(chain[0]) == key.ID {
-				issuer.intermediate = chain[0]
+			if chain := ChainOf(key); len(chain) > 0 && certid.Key(chain[0]) == key.ID {
+				issuer.certificate = chain[0]
 			}
 			set = append(set, issuer)
 		}
@@ -56,7 +57,7 @@ func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet)
 		if issuer.Subject != name {
 			continue
 		}
-		if ca := issuer.intermediate; ca != nil && len(ca.SubjectKeyId) > 0 {
+		if ca := issuer.certificate; ca != nil && len(ca.SubjectKeyId) > 0 {
 			if id := identifier(); len(id) > 0 && !bytes.Equal(id, ca.SubjectKeyId) {
 				continue
 			}
@@ -66,10 +67,10 @@ func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet)
 	return found
 }
 
-// findBySignature also finds an intermediate whose certificate has got another key identifier. It is slower than find.
+// findBySignature also finds a key whose certificate has got another key identifier. It is slower than find.
 func (s IssuerSet) findBySignature(certificate *x509.Certificate) (found IssuerSet) {
 	for _, issuer := range s {
-		if ca := issuer.intermediate; ca != nil && bytes.Equal(ca.RawSubject, certificate.RawIssuer) && signed(ca, certificate) {
+		if ca := issuer.certificate; ca != nil && bytes.Equal(ca.RawSubject, certificate.RawIssuer) && signed(ca, certificate) {
 			found = append(found, issuer)
 		}
 	}
