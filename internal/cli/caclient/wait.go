@@ -71,6 +71,7 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		finished <- struct{}{}
 	}()
 	var reported, obstacle string
+	var signer signerProbe
 	for delay := firstPoll; ; delay = min(2*delay, maxPoll) {
 		if refusal := Refusal(csr); refusal != nil {
 			return nil, refusal
@@ -87,7 +88,7 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 		var status string
 		switch {
 		case ctx.Err() != nil:
-			return nil, fmt.Errorf("%w while waiting for %s%s", context.Cause(ctx), awaited(csr), obstacle)
+			return nil, fmt.Errorf("%w while waiting for %s%s", context.Cause(ctx), awaited(csr, signer), obstacle)
 		case apierrors.IsNotFound(err), err == nil && current.UID != uid:
 			return nil, fmt.Errorf("CSR %s %w", name, ErrDeleted)
 		case apierrors.IsUnauthorized(err), apierrors.IsForbidden(err):
@@ -96,10 +97,11 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 			status = fmt.Sprintf("Waiting for the server: %v", err)
 		default:
 			csr = current
-			if found := g.obstacle(ctx, csr); ctx.Err() == nil {
+			signer.update(ctx, g, csr)
+			if found := g.obstacle(ctx, csr) + signer.sentence(); ctx.Err() == nil {
 				obstacle = found
 			}
-			status = g.progress(csr, program) + obstacle
+			status = g.progress(csr, signer, program) + obstacle
 		}
 		if status != "" && status != reported {
 			g.report("%s", status)
@@ -108,12 +110,12 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 	}
 }
 
-func (g *Group) progress(csr *certificatesv1.CertificateSigningRequest, program string) string {
-	switch state, _ := certificaterequests.StateOf(csr); state {
-	case certificaterequests.Pending:
-		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(csr), program, g.ApproveArguments(csr.Name))
-	case certificaterequests.Unissued:
-		return "Waiting for " + awaited(csr)
+func (g *Group) progress(csr *certificatesv1.CertificateSigningRequest, signer signerProbe, program string) string {
+	switch state, _ := certificaterequests.StateOf(csr); {
+	case state == certificaterequests.Pending && signer.unavailable == "":
+		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(csr, signer), program, g.ApproveArguments(csr.Name))
+	case state == certificaterequests.Pending, state == certificaterequests.Unissued:
+		return "Waiting for " + awaited(csr, signer)
 	}
 	return ""
 }
@@ -133,9 +135,12 @@ func (g *Group) obstacle(ctx context.Context, csr *certificatesv1.CertificateSig
 	return ""
 }
 
-func awaited(csr *certificatesv1.CertificateSigningRequest) string {
-	if state, _ := certificaterequests.StateOf(csr); state == certificaterequests.Pending {
-		return "approval of CSR " + csr.Name
+func awaited(csr *certificatesv1.CertificateSigningRequest, signer signerProbe) string {
+	switch state, _ := certificaterequests.StateOf(csr); {
+	case state != certificaterequests.Pending:
+		return fmt.Sprintf("signer %s to sign the approved CSR %s", csr.Spec.SignerName, csr.Name)
+	case signer.unavailable != "":
+		return fmt.Sprintf("signer %s to become available for CSR %s", csr.Spec.SignerName, csr.Name)
 	}
-	return fmt.Sprintf("signer %s to sign the approved CSR %s", csr.Spec.SignerName, csr.Name)
+	return "approval of CSR " + csr.Name
 }

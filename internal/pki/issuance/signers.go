@@ -75,6 +75,9 @@ func (c *Config) findSigner(ctx context.Context, name string) (*signing.Signer, 
 		if err := signer.CheckSuspended(); err != nil {
 			return nil, err
 		}
+		if err := signer.Paused(); err != nil {
+			return nil, err
+		}
 		if c.SingleReplica {
 			return signer, nil
 		}

@@ -1,0 +1,60 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package caclient
+
+import (
+	"context"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
+)
+
+// signerProbe finds out whether a CSR waits because its signer is unavailable, such as during a pause. The CSR does not show
+// that, but a dry run of the equivalent CertificateIssuance does.
+type signerProbe struct {
+	// probed is the state of the CSR at the last dry run, or nil.
+	probed *certificaterequests.State
+	// unavailable is the server's reason, or empty.
+	unavailable string
+}
+
+// update asks once for each state of the CSR, and then only while the signer is unavailable, because each dry run is audited.
+func (p *signerProbe) update(ctx context.Context, g *Group, csr *certificatesv1.CertificateSigningRequest) {
+	state, _ := certificaterequests.StateOf(csr)
+	if g.pkiName == "" || (state != certificaterequests.Pending && state != certificaterequests.Unissued) {
+		p.unavailable = ""
+		return
+	}
+	if p.probed != nil && *p.probed == state && p.unavailable == "" {
+		return
+	}
+	issuance := &pkiv1alpha1.CertificateIssuance{
+		ObjectMeta: metav1.ObjectMeta{Name: csr.Name},
+		Spec: pkiv1alpha1.CertificateIssuanceSpec{
+			Request: csr.Spec.Request, SignerName: csr.Spec.SignerName, Usages: csr.Spec.Usages, ExpirationSeconds: csr.Spec.ExpirationSeconds,
+		},
+	}
+	err := g.pki.RESTClient().Post().Resource("certificateissuances").Param("dryRun", metav1.DryRunAll).
+		WarningHandler(rest.NoWarnings{}).MaxRetries(0).Body(issuance).Do(ctx).Error()
+	if ctx.Err() != nil {
+		return
+	}
+	p.probed, p.unavailable = &state, ""
+	if apierrors.IsServiceUnavailable(err) {
+		p.unavailable = err.Error()
+	}
+}
+
+// sentence returns the reason, to append to a message.
+func (p *signerProbe) sentence() string {
+	if p.unavailable == "" {
+		return ""
+	}
+	return ". The server reports: " + p.unavailable
+}
