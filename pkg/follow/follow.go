@@ -14,6 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/reloadstatus"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/process/progress"
 	"github.com/pinnace-io/pinnace/internal/process/sleep"
 )
 
@@ -69,7 +70,7 @@ func (f *File) Run(ctx context.Context) {
 			logger.Error(err, "Failed to reload file; keeping previous configuration")
 		case changed:
 			reloadstatus.Loaded(f.Path)
-			logger.Info("Reloaded file")
+			progress.Logger(ctx).Info("Reloaded file", "file", f.Path)
 		}
 	}, func(err error) {
 		logger.Error(err, "Failed to watch file; polling instead", "period", period)

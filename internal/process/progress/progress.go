@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package progress marks the log entries that report long work, which the server prints at any verbosity.
+// Package progress marks the log entries that report long work or an administrator's change, which the server prints at any verbosity.
 package progress
 
 import (

@@ -64,5 +64,5 @@ func TestSignersFileIsCutShort(t *testing.T) {
 	s.awaitKeys(t, "devices", active)
 	s.mustRenew(t, enrolled)
 	s.kill(t)
-	wantMessages(t, s.process.Stderr.String(), "the file has no signers")
+	wantMessages(t, s.process.Stderr.String(), "the file has no signers", "Reloaded file")
 }
