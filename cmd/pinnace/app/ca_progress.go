@@ -5,6 +5,7 @@ package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -45,8 +46,8 @@ func printProgress(c *clientCommand, progress caclient.Progress) {
 	}
 }
 
-// previewRetirement shows the progress of a rotation, and what a retirement would cut off.
-func previewRetirement(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, name string) error {
+// previewRetirement shows the progress of a rotation, and what a retirement would cut off. It then fails where the retirement would.
+func previewRetirement(ctx context.Context, c *clientCommand, authorities *caclient.Authorities, name string, force bool) error {
 	authority, err := authorities.Refresh(ctx, name)
 	if err != nil {
 		return err
@@ -61,25 +62,28 @@ func previewRetirement(ctx context.Context, c *clientCommand, authorities *cacli
 	if err != nil {
 		return err
 	}
-	retiring := len(caclient.KeyIDs(authority, pkiv1alpha1.KeyRetiring))
+	plan, err := authorities.PlanRetirement(ctx, name)
 	var cutOff caclient.CutOff
-	if retiring > 0 {
-		plan, err := authorities.PlanRetirement(ctx, name)
-		if err == nil {
-			cutOff, err = authorities.CutOff(ctx, plan)
-		}
-		if err != nil {
-			return err
-		}
+	if err == nil {
+		cutOff, err = authorities.CutOff(ctx, plan)
 	}
 	summary, lines := describeCutOff(cutOff)
 	if c.json {
 		result.CutOff = lines
-		return printJSON(c.OutOrStdout(), result)
+		err = errors.Join(err, printJSON(c.OutOrStdout(), result))
+	} else {
+		printProgress(c, result.Progress)
 	}
-	printProgress(c, result.Progress)
-	c.printLine("CA %s would retire %s, and cut off %s (dry run)", name, counted(retiring, "key"), summary)
-	listMachines(c.printLine, lines)
+	if err != nil {
+		return err
+	}
+	if !c.json {
+		c.printLine("CA %s would retire %s, and cut off %s (dry run)", name, counted(len(plan.Removed), "key"), summary)
+		listMachines(c.printLine, lines)
+	}
+	if len(lines) > 0 && !force {
+		return errors.New("the previous key is still in use, so retiring it needs --force")
+	}
 	return nil
 }
 

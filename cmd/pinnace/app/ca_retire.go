@@ -27,7 +27,7 @@ Without --force, the command changes nothing while a previous key is in use, and
 names what it would cut off: each valid certificate that has not been renewed,
 pods until their signer's maxDuration has passed, and machines that may not have
 the new root of the server or its ACME listener. --dry-run shows the same, and
-how many machines have moved.`,
+how many machines have moved. It fails where the real command would.`,
 		Example: `  pinnace ca retire pinnace-serving --dry-run
   pinnace ca retire pinnace-serving`,
 		Args: oneArg,
@@ -37,7 +37,7 @@ how many machines have moved.`,
 			return err
 		}
 		if dryRun {
-			return previewRetirement(ctx, c, authorities, args[0])
+			return previewRetirement(ctx, c, authorities, args[0], force)
 		}
 		plan, err := authorities.PlanRetirement(ctx, args[0])
 		if err != nil {

@@ -89,7 +89,7 @@ func TestCertificateCommands(t *testing.T) {
 	run(0, "certificate request "+filepath.Join(dir, "idle")+" --dns=idle.test --signer=example.com/web --approve", "Issued")
 	for authority, user := range map[string]string{"old": "pods: ", "web": "DNS:idle.test: "} {
 		run(0, "ca rotate --publish-for=0s "+authority, "signs now")
-		run(0, "ca retire --dry-run "+authority, user)
+		run(1, "ca retire --dry-run "+authority, user)
 		run(1, "ca retire "+authority, user+".*no key was changed")
 	}
 	run(0, "ca retire old --force", "Recreate the pods.*no longer trusts")

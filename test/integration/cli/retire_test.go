@@ -28,8 +28,9 @@ func TestRetireChecksForMachines(t *testing.T) {
 
 	const idle = `^Warning: retiring cuts off 1 machine:\n  DNS:idle.test: [^\n]*\n`
 	s.fails("ca retire serving", idle+"error: no key was changed.*--force")
-	s.ok("ca retire serving --dry-run", "^Moved to the new key: 2 of 3 machines\n.*retire 1 key, and cut off 1 machine.*idle.test")
-	s.ok("ca retire serving --dry-run -o json", `"machines": 3,\s+"moved": 2,.*"cutOff"`)
+	s.fails("ca retire serving --dry-run", "^error: [^\n]*--force\nMoved to the new key: 2 of 3 machines\n.*retire 1 key, and cut off 1 machine.*idle.test")
+	s.ok("ca retire serving --dry-run --force", "^Moved.*cut off 1 machine.*idle.test")
+	s.fails("ca retire serving --dry-run -o json", `"machines": 3,\s+"moved": 2,.*"cutOff"`)
 	s.ok("ca list", `serving +\w+ +Retiring`)
 	s.ok("ca retire serving --force", idle+`[^\n]*new token[^\n]*\nMoved[^\n]*\nCA serving no longer trusts`)
 	s.ok("certificate list --state=retired --not-renewed --name=idle.test", "^SERIAL[^\n]*\n"+s.serial("idle")+"[^\n]*\n$")
@@ -44,6 +45,16 @@ func TestRetireChecksForMachines(t *testing.T) {
 	})
 	blind.fails("ca retire serving", "^error: cannot check.*no key was changed")
 	blind.ok("ca retire serving --force -o json", `^Warning: cannot check [^\n]*\n{`)
+}
+
+func TestRetireDryRunFailsBeforeTheSwitch(t *testing.T) {
+	s := startServer(t, enrollmentSigners)
+	s.t, s.dir = t, t.TempDir()
+	s.ok("ca retire serving --dry-run", "would retire no keys")
+	s.ok("certificate request @web --dns=web.test --approve", "Issued")
+	s.ok("ca rotate serving", "Published")
+	s.fails("ca retire serving --dry-run", "still signs.*Moved to the new key: 0 of 1 machine\n$")
+	s.fails("ca retire serving --dry-run --force -o json", `still signs.*"machines": 1`)
 }
 
 func TestRetireChecksTrustInTheServer(t *testing.T) {
@@ -104,7 +115,7 @@ func TestRetireChecksCertificatesThatDoNotRenewThemselves(t *testing.T) {
 	s.ok("certificate renew @renewed --force --approve", "Renewed") // still from the old key
 	s.ok("ca rotate serving --publish-for=0s", "signs now")
 	const all = `4 machines[^\n]*\n  DNS:rekeyed.test: [^\n]*\n  DNS:renewed.test: [^\n]*\n  DNS:revoked.test: [^\n]*\n  DNS:twin.test: `
-	s.ok("ca retire serving --dry-run", all)
+	s.fails("ca retire serving --dry-run", all)
 	s.fails("ca retire serving", all+".*no key was changed")
 
 	s.ok("certificate renew @renewed --force --approve", "Renewed")
@@ -138,8 +149,8 @@ func TestRetireChecksForPods(t *testing.T) {
 	s.ok("ca rotate serving --publish-for=0s", "signs now")
 	const pods = `pods: [^\n]* until 2200-01-01T00:00:00Z`
 	inUse := withPodsUntil("2200-01-01T00:00:00Z")
-	inUse.ok("ca retire serving --dry-run", `cut off pods \(dry run\)\n  `+pods)
-	inUse.ok("ca retire serving --dry-run -o json", `"cutOff": \[\s+"`+pods)
+	inUse.fails("ca retire serving --dry-run", `cut off pods \(dry run\)\n  `+pods)
+	inUse.fails("ca retire serving --dry-run -o json", `"cutOff": \[\s+"`+pods)
 	inUse.fails("ca retire serving", pods+".*no key was changed")
 	inUse.ok("ca retire serving --force", pods+".*Recreate the pods.*no longer trusts")
 

@@ -58,7 +58,7 @@ func TestListenerKeepsItsCertificate(t *testing.T) {
 	s.succeeds(t, "ca rotate pinnace-serving --publish-for=0s")
 	s.awaitKeys(t, "pinnace-serving", retiring, active)
 	mustOrder(t, account)
-	s.succeeds(t, "ca retire pinnace-serving --dry-run", "1 of 1 machine")
+	s.succeeds(t, "ca retire pinnace-serving --dry-run --force", "1 of 1 machine")
 
 	s.kill(t)
 	s.start(t)
