@@ -7,6 +7,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -23,6 +24,7 @@ import (
 	"k8s.io/client-go/tools/record"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
 	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
@@ -83,6 +85,9 @@ func newCSRControllers(ctx context.Context, config csrConfig) (_ *Controllers, e
 		return nil, err
 	}
 	if err := c.signers.load(ctx); err != nil {
+		if c.signers.file == "" || errors.Is(err, binding.ErrKeyLost) {
+			return nil, err
+		}
 		return nil, fmt.Errorf("--signers-config: %w", err)
 	}
 	if c.events, err = corev1client.NewForConfig(config.core); err != nil {

@@ -12,10 +12,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/process/progress"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -72,17 +74,35 @@ func (d DataDir) CheckEmbedded(ctx context.Context) error {
 	return nil
 }
 
-// missingKeys returns the CAs that the database knows, and for which the directory has no key.
-func (d DataDir) missingKeys(state *State) []string {
-	if state == nil {
+func (d DataDir) authority(name string) keyring.Dir {
+	if name == signers.OwnAuthority {
+		return keyring.Dir(d.pki(""))
+	}
+	return keyring.Dir(d.pki(filepath.Join(datadir.AuthoritiesDir, name)))
+}
+
+// forgetMissing makes way for new CAs in the place of those without a key, if the loss of keys was accepted.
+func (d DataDir) forgetMissing(ctx context.Context, state *State) error {
+	if state == nil || !state.claim.Accept.Keys {
 		return nil
 	}
-	return slices.DeleteFunc(state.stored.claim().Authorities, func(name string) bool {
-		if name == signers.OwnAuthority {
-			return datadir.HasCA(string(d))
+	// The database may know none of them, if its loss was accepted too.
+	names := slices.Concat([]string{signers.OwnAuthority}, state.claim.Authorities, state.stored.claim().Authorities)
+	var missing []string
+	for _, name := range names {
+		dir := d.authority(name)
+		kept, err := dir.SetAsideIfKeyless(ctx, time.Now())
+		if err != nil {
+			return err
 		}
-		return keyring.Dir(d.pki(filepath.Join(datadir.AuthoritiesDir, name))).HasKey()
-	})
+		if len(kept) > 0 {
+			progress.Logger(ctx).Info("Kept the remaining files of a CA that has lost its key", "authority", name, "files", kept)
+		}
+		if !dir.HasKey() {
+			missing = append(missing, name)
+		}
+	}
+	return state.ForgetMissing(ctx, missing...)
 }
 
 // PrepareRestored updates the claim in restored keys. It adds the names of the CAs that the server has had since the backup, and
@@ -119,10 +139,10 @@ func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring
 		}
 	}
 	// The Save below uses up the acceptance, so it must cover the signers' CAs too.
-	if err := state.ForgetMissing(ctx, d.missingKeys(state)...); err != nil {
+	if err := d.forgetMissing(ctx, state); err != nil {
 		return err
 	}
-	if !datadir.HasCA(string(d)) {
+	if !d.authority(signers.OwnAuthority).HasKey() {
 		if err := state.CheckKey(signers.OwnAuthority, keyring.Ring{}); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/process/progress"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -54,7 +55,7 @@ func (s *State) CheckKey(authority string, ring keyring.Ring) error {
 }
 
 func (s *State) keyLost(authority, problem, effect, flags string) error {
-	place, source := "pki/authorities/"+authority+" in the data directory", "put it back"
+	place, source := "pki/authorities/"+authority+"/ca.key in the data directory", "put it back"
 	switch {
 	case s.binding.Service != "":
 		place = "its Secret"
@@ -102,7 +103,7 @@ func (s *State) Save(ctx context.Context, rings map[string]keyring.Ring) error {
 		return err
 	}
 	if accepted := s.claim.Accept; accepted != (Losses{}) {
-		klog.FromContext(ctx).Info(`Applied "pinnace accept-loss"`, "database", accepted.Database, "keys", accepted.Keys)
+		progress.Logger(ctx).Info(`Applied "pinnace accept-loss"`, "database", accepted.Database, "keys", accepted.Keys)
 	}
 	return nil
 }

@@ -111,6 +111,26 @@ func (d Dir) recover() error {
 	return d.writeCertificates(ring)
 }
 
+// SetAsideIfKeyless renames the files of a CA that has lost ca.key, so that a new CA can take its place. It returns their new paths.
+func (d Dir) SetAsideIfKeyless(ctx context.Context, now time.Time) (kept []string, _ error) {
+	if d.HasKey() {
+		return nil, nil
+	}
+	// An interrupted Save still has the key. A damaged rotation.json has none, and is set aside too.
+	if _, ring, err := d.readState(); err == nil && len(ring.Keys) > 0 && ring.Active().Signer != nil {
+		return nil, d.withLock(ctx, d.recover)
+	}
+	for _, name := range []string{StateName, certificateName} {
+		path := d.path(name) + ".lost-" + now.UTC().Format("20060102T150405.000Z")
+		if err := os.Rename(d.path(name), path); err == nil {
+			kept = append(kept, path)
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			return kept, err
+		}
+	}
+	return kept, nil
+}
+
 // OtherKeys returns the Pending and Retiring keys. It returns nil unless the given certificate belongs to the stored Active key.
 func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
 	state, ring, err := d.readState()
