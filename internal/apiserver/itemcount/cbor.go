@@ -30,8 +30,8 @@ type cborScanner struct {
 	count Count
 }
 
-// value skips one value and counts its entries. If the value is a key, the result is the entry size of its field.
-func (s *cborScanner) value(size entrySize, depth int) entrySize {
+// value skips one value and counts its entries. If the value is a string, it returns its content.
+func (s *cborScanner) value(size entrySize, depth int) (text []byte, chunked bool) {
 	major, length, indefinite := s.head()
 	for major == cborTag {
 		major, length, indefinite = s.head()
@@ -42,24 +42,34 @@ func (s *cborScanner) value(size entrySize, depth int) entrySize {
 	switch major {
 	case cborBytes, cborText:
 		if !indefinite {
-			return s.sizes[string(s.take(length))]
+			return s.take(length), false
 		}
 		for !s.ends() {
 			_, chunk, _ := s.head()
-			s.take(chunk)
+			text = append(text, s.take(chunk)...)
 		}
-		return anyField() // the chunks can spell any name
+		return text, true
 	case cborArray, cborMap:
 		for ; (indefinite && !s.ends()) || (!indefinite && length > 0 && len(s.rest) > 0); length-- {
 			entry, field := size.inList, entrySize{}
 			if major == cborMap {
-				entry, field = size.inMap, s.value(entrySize{}, depth+1)
+				entry, field = size.inMap, s.key(depth+1)
 			}
 			s.count.addItem(depth+1, entry)
 			s.value(field, depth+1)
 		}
 	}
-	return entrySize{}
+	return nil, false
+}
+
+// key skips and counts a key, and returns the entry size of its field.
+func (s *cborScanner) key(depth int) entrySize {
+	text, chunked := s.value(entrySize{}, depth)
+	s.count.addKeyItems(keyItems(text))
+	if chunked {
+		return anyField()
+	}
+	return s.sizes[string(text)]
 }
 
 // head reads the type of a value and its argument, which is the length of a string, array or map.

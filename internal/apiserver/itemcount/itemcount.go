@@ -29,8 +29,10 @@ const (
 
 // Count describes a document. It is about the same in every media type.
 type Count struct {
-	// Items is the number of values, including lists and objects. Keys do not count.
+	// Items is the number of values, including lists and objects. Keys do not count, but the values in those of managedFields do.
 	Items int64
+	// KeyItems is how many of the items are in keys. Only the field manager decodes them.
+	KeyItems int64
 	// Bytes is the length of the document, with YAML aliases expanded.
 	Bytes int64
 	// StructBytes is the size of the Go values that the entries of its lists and maps decode to.

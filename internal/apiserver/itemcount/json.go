@@ -8,7 +8,7 @@ import "bytes"
 // JSON counts a JSON document, merge patch or strategic merge patch.
 func (c *Counter) JSON(data []byte) Count {
 	sizes := c.entrySizes()
-	return countJSON(data, func(key []byte) entrySize {
+	return countJSON(data, false, func(key []byte) entrySize {
 		if bytes.IndexByte(key, '\\') >= 0 { // escapes can spell any name
 			return anyField()
 		}
@@ -16,21 +16,29 @@ func (c *Counter) JSON(data []byte) Count {
 	})
 }
 
-// JSONPatch counts a JSON patch. Its operations can put a list in any field.
+// JSONPatch counts a JSON patch. Its operations can put a list in any field, and their paths can become keys.
 func (*Counter) JSONPatch(data []byte) Count {
-	return countJSON(data, func([]byte) entrySize { return anyField() })
+	return countJSON(data, true, func([]byte) entrySize { return anyField() })
 }
 
-func countJSON(data []byte, sizeOf func(key []byte) entrySize) Count {
+func countJSON(data []byte, isPatch bool, sizeOf func(key []byte) entrySize) Count {
 	count := Count{Items: 1, Bytes: int64(len(data))}
 	// open has the entry size of each list or object around the position.
 	open := make([]int64, 0, 32)
-	var lastString []byte
+	// unclaimed is lastString until a colon shows that it is a key.
+	var lastString, unclaimed []byte
 	for i := 0; i < len(data) && len(open) <= maxDepth; i++ {
 		switch data[i] {
 		case '"':
 			end := stringEnd(data, i+1)
-			lastString, i = data[i+1:end], end
+			text := data[i+1 : end]
+			if isPatch && len(open) == 2 && (string(lastString) == "path" || bytes.IndexByte(lastString, '\\') >= 0) {
+				count.addKeyItems(embeddedItems(text))
+			}
+			lastString, unclaimed, i = text, text, end
+		case ':':
+			count.addKeyItems(jsonKeyItems(unclaimed))
+			unclaimed = nil
 		case '[', '{':
 			size := sizeOf(lastString)
 			entry := size.inMap

@@ -27,6 +27,8 @@ type field struct {
 	explicit bool
 	// isJSON is true if the field holds a JSON document.
 	isJSON bool
+	// isFieldSet is true if that document is for the field manager, whose parser goes on after an error.
+	isFieldSet bool
 }
 
 // Protobuf counts an object in the protobuf envelope of Kubernetes.
@@ -93,7 +95,11 @@ func (c *Counter) countContent(count *Count, content []byte, f field, depth int)
 	case f.isJSON:
 		inner := c.JSON(content)
 		count.Items += inner.Items - 1
-		count.Indents += inner.Indents + inner.Items*int64(depth)
+		count.KeyItems += inner.KeyItems
+		count.Indents += inner.Indents + (inner.Items-inner.KeyItems)*int64(depth)
+		if f.isFieldSet {
+			count.addKeyItems(max(embeddedItems(content)-inner.Items, 0))
+		}
 	case isNumber(f.of): // packed, each in at least one byte
 		count.Items += int64(len(content))
 	case f.of.Kind() != reflect.String && !isBytes(f.of):
@@ -109,7 +115,7 @@ func (c *Counter) messageOf(t reflect.Type) message {
 	fields := message{}
 	switch {
 	case t == reflect.TypeFor[metav1.FieldsV1](): // with a build tag, it has no tagged field
-		fields[1] = field{of: reflect.TypeFor[[]byte](), isJSON: true}
+		fields[1] = field{of: reflect.TypeFor[[]byte](), isJSON: true, isFieldSet: true}
 	case t.Kind() == reflect.Map: // an entry, whose field 1 is its key
 		fields[2] = field{of: indirect(t.Elem())}
 	case t.Kind() == reflect.Slice: // a list as the value of a map

@@ -32,6 +32,9 @@ func MayHaveAliases(data []byte) bool {
 	return bytes.IndexByte(data, '*') >= 0 && bytes.IndexByte(data, '&') >= 0
 }
 
+// MayHideItems reports whether a YAML document can have escapes or tags, which can spell a key with items that YAMLBound misses.
+func MayHideItems(data []byte) bool { return bytes.ContainsAny(data, `\!`) }
+
 // YAML counts a YAML document as if its aliases were expanded. Unlike the other methods it parses the document, which takes
 // memory in proportion to YAMLBound.
 func (c *Counter) YAML(data []byte) (Count, error) {
@@ -60,6 +63,8 @@ type yamlWalker struct {
 type subtree struct {
 	Count
 	nodes int64
+	// asKey is the number of items that the node has if it is used as a key.
+	asKey int64
 }
 
 func (w *yamlWalker) walk(node *yaml.Node) subtree {
@@ -67,7 +72,10 @@ func (w *yamlWalker) walk(node *yaml.Node) subtree {
 	if node.Kind == yaml.AliasNode {
 		return w.anchors[node.Alias] // empty if the anchor contains the alias, which the decoder refuses
 	}
-	sum := subtree{Count: Count{Bytes: int64(len(node.Value))}, nodes: 1}
+	sum := subtree{Count: Count{Bytes: int64(len(node.Value))}, nodes: 1, asKey: keyItems([]byte(node.Value))}
+	if node.Style&yaml.TaggedStyle != 0 { // !!binary can spell any key
+		sum.asKey = int64(len(node.Value))
+	}
 	for i, child := range node.Content {
 		part := w.walk(child)
 		if node.Kind != yaml.MappingNode {
@@ -75,12 +83,15 @@ func (w *yamlWalker) walk(node *yaml.Node) subtree {
 		} else if i%2 == 1 {
 			part.Items++
 			part.StructBytes += w.entryBytes(resolve(node.Content[i-1]), resolve(child))
+		} else {
+			part.addKeyItems(part.asKey)
 		}
 		sum.nodes = min(sum.nodes+part.nodes, saturated)
 		sum.Items = min(sum.Items+part.Items, saturated)
+		sum.KeyItems = min(sum.KeyItems+part.KeyItems, saturated)
 		sum.Bytes = min(sum.Bytes+part.Bytes, saturated)
 		sum.StructBytes = min(sum.StructBytes+part.StructBytes, saturated)
-		sum.Indents = min(sum.Indents+part.Indents+part.Items, saturated)
+		sum.Indents = min(sum.Indents+part.Indents+part.Items-part.KeyItems, saturated)
 	}
 	if node.Anchor != "" {
 		w.anchors[node] = sum

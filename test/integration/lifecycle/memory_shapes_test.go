@@ -82,6 +82,7 @@ func denseShapes(t *testing.T) []shape {
 	role := newKind("/apis/"+rbac+"/clusterroles", rbac, "ClusterRole", "")
 	binding := newKind("/apis/"+rbac+"/clusterrolebindings", rbac, "ClusterRoleBinding", "roleRef: {kind: ClusterRole, name: none}")
 	request := `{"signerName":"example.com/a","request":"` + ts.NestedMap(t, csr.object, "spec")["request"].(string) + `",`
+	managed := meta + `"managedFields":[{"manager":"m","operation":"Update","apiVersion":"certificates.k8s.io/v1","fieldsType":"FieldsV1","fieldsV1":`
 	return []shape{
 		{"empty containers", daemonSet, "spec", pod + `"containers":[@]}}}`, `{}`, false},
 		{"containers", daemonSet, "spec", pod + `"containers":[@]}}}`, `{"name":"c#","image":"i"}`, true},
@@ -95,6 +96,8 @@ func denseShapes(t *testing.T) []shape {
 		{"unknown usages", csr, "spec", request + `"usages":[@]}`, `"u"`, false},
 		{"invalid labels", csr, "metadata", meta + `"labels":{@}}`, `"-/-#":"-"`, false},
 		{"invalid metadata finalizers", csr, "metadata", meta + `"finalizers":[@]}`, `"-/-"`, false},
+		{"objects in a managed value", csr, "metadata", managed + `{"v:[@]":{}}}]}`, strings.Repeat(`{\"\":`, 10) + "0" + strings.Repeat("}", 10), true},
+		{"objects in a managed key", csr, "metadata", managed + `{"k:{\"a\":[@]}":{}}}]}`, `{\"\":{\"\":0}}`, true},
 		{"empty owners", lease, "metadata", meta + `"ownerReferences":[@]}`, `{}`, false},
 		{"empty managers", event, "metadata", meta + `"managedFields":[@]}`, `{}`, false},
 		{"nested objects", revision, "data", `{"a":[@]}`, `{"":{"":{}}}`, true},

@@ -153,6 +153,11 @@ func TestTooManyItems(t *testing.T) {
 	}
 	want(conditions.request(t, ts.ContentJSON, 500_000), http.StatusRequestEntityTooLarge, "at most 250000 items")
 	want(conditions.request(t, ts.ContentJSON, 200_000), http.StatusRequestEntityTooLarge, "memory limit of")
+	shapes := denseShapes(t)
+	managed := shapes[slices.IndexFunc(shapes, func(s shape) bool { return s.name == "objects in a managed value" })]
+	for _, contentType := range bodyTypes() {
+		want(managed.request(t, contentType, 15_000), http.StatusRequestEntityTooLarge, "")
+	}
 	want(postTo(ts.CSRsPath, csrWithNames(t, 800_000, uriName, "")), http.StatusUnprocessableEntity, "spec.request: Invalid value")
 
 	aliases := postTo(ts.CSRsPath, "a: &a "+strings.Repeat("x", 1<<20)+"\nb: ["+strings.Repeat("*a,", 500)+"]")

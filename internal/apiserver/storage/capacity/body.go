@@ -97,7 +97,8 @@ func (g *Guard) countBody(ctx context.Context, mediaType string, body []byte, me
 
 func (g *Guard) countYAML(ctx context.Context, body []byte, memory *reservation) (itemcount.Count, error) {
 	bound, aliases := itemcount.YAMLBound(body), itemcount.MayHaveAliases(body)
-	if bound.Items <= fewItems && !aliases {
+	hides := itemcount.MayHideItems(body)
+	if bound.Items <= fewItems && !aliases && !hides {
 		return bound, nil
 	}
 	if bound.Items > 2*g.maxItems() {
@@ -115,6 +116,8 @@ func (g *Guard) countYAML(ctx context.Context, body []byte, memory *reservation)
 		return count, nil
 	case aliases: // the handler's parser is another one, and might expand them
 		return bound, apierrors.NewBadRequest(err.Error())
+	case hides:
+		bound.Items = max(bound.Items, int64(len(body)/2))
 	}
 	return bound, nil
 }

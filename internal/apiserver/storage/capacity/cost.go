@@ -41,7 +41,7 @@ func bytesCost(c itemcount.Count) int64 {
 }
 
 func itemsCost(c itemcount.Count) int64 {
-	deepIndents := max(c.Indents-usualDepth*c.Items, 0) // the client can ask for an indented response
+	deepIndents := max(c.Indents-usualDepth*(c.Items-c.KeyItems), 0) // the client can ask for an indented response
 	return itemBytes*c.Items + structCopies*c.StructBytes + bufferCopies*indentBytes*deepIndents
 }
 
@@ -53,7 +53,7 @@ func (g *Guard) encodingCost(part any, format responseFormat) (int64, error) {
 		cost += bufferCopies * indentBytes * c.Indents
 	}
 	if format.yaml {
-		cost += yamlItemBytes * c.Items
+		cost += yamlItemBytes * (c.Items - c.KeyItems)
 	}
 	return cost, err
 }
