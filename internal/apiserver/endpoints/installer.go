@@ -24,11 +24,13 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
+	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/documents"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/process/gctuner"
@@ -104,7 +106,9 @@ func (i installer) install(apis []API) error {
 	}
 	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
 	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
-	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme, i.costs).Filter)
+	checker := quantities.NewChecker(i.scheme.Scheme, clientscheme.Scheme) // the last has the test kinds
+	i.server.Handler.GoRestfulContainer.Filter(checker.Filter(i.config.MaxRequestBodyBytes, i.config.Serializer))
+	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme, i.costs, checker).Filter)
 	// As in kube-apiserver, the core group and the named groups have separate type converters. Clients can observe this: writing an
 	// Event through one group drops the managedFields entries of the other.
 	for _, root := range []string{genericapiserver.DefaultLegacyAPIPrefix, genericapiserver.APIGroupPrefix} {

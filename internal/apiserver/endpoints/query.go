@@ -16,6 +16,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 )
 
 // optionsCodec decodes the query options of streams. The codec of k8s.io/apimachinery needs a conversion function for each type,
@@ -112,6 +114,8 @@ func setValue(field reflect.Value, text string) error {
 			return fmt.Errorf("%q is not a finite number", text)
 		}
 		field.SetFloat(value)
+	case quantities.TooLong(text):
+		return quantities.ErrTooLong
 	default: // a time, a duration or a quantity
 		quoted, _ := json.Marshal(text) // strings always encode
 		return json.Unmarshal(quoted, field.Addr().Interface())

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	apiresource "k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -25,12 +26,13 @@ import (
 type tailOptions struct {
 	metav1.TypeMeta `json:",inline"`
 
-	Follow bool             `json:"follow"`
-	Lines  *int32           `json:"lines"`
-	Rate   float64          `json:"rate"`
-	Ports  []uint16         `json:"ports"`
-	Since  *metav1.Duration `json:"since"`
-	Format string           `json:"format"`
+	Follow bool                  `json:"follow"`
+	Lines  *int32                `json:"lines"`
+	Rate   float64               `json:"rate"`
+	Ports  []uint16              `json:"ports"`
+	Since  *metav1.Duration      `json:"since"`
+	Format string                `json:"format"`
+	Size   *apiresource.Quantity `json:"size"`
 }
 
 func (o *tailOptions) DeepCopyObject() runtime.Object { return new(*o) }
@@ -50,6 +52,7 @@ func TestStreamOptions(t *testing.T) {
 		"":                            {Format: "."},
 		"follow&format=x&kind=y":      {Follow: true, Format: "x."},
 		"follow=false&lines=0":        {Lines: new(int32(0)), Format: "."},
+		"size=1Gi":                    {Size: new(apiresource.MustParse("1Gi")), Format: "."},
 		"ports=1&ports=2&rate=0.5":    {Ports: []uint16{1, 2}, Rate: 0.5, Format: "."},
 		"since=1m&unknown=1&lines=-1": {Since: &metav1.Duration{Duration: time.Minute}, Lines: new(int32(-1)), Format: "."},
 	} {
@@ -57,7 +60,7 @@ func TestStreamOptions(t *testing.T) {
 			t.Errorf("%q: got error %v, -want +got:\n%s", query, err, cmp.Diff(want, got))
 		}
 	}
-	for _, query := range []string{"follow=maybe", "lines=", "lines=2147483648", "lines=1&lines=2", "ports=-1", "rate=NaN", "since=soon"} {
+	for _, query := range []string{"follow=maybe", "lines=", "lines=2147483648", "lines=1&lines=2", "ports=-1", "rate=NaN", "since=soon", "size=1e-20000"} {
 		name, _, _ := strings.Cut(query, "=")
 		if _, err := decode(query); err == nil || !strings.Contains(err.Error(), "parameter "+name) {
 			t.Errorf("%q: got %v, want an error about %s", query, err, name)

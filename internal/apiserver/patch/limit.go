@@ -26,6 +26,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
@@ -50,7 +51,10 @@ func (p *patch) checkCost(object runtime.Object) error {
 			object = converted
 		}
 	}
-	return p.costs.Check(p.kind, p.body.Bytes(), object)
+	if err := p.costs.Check(p.kind, p.body.Bytes(), object); err != nil || p.kind != types.JSONPatchType {
+		return err
+	}
+	return p.quantities.CheckJSONPatch(p.body.Bytes(), object)
 }
 
 // costCheck is the check of one request.
@@ -74,13 +78,14 @@ func WithCheck(ctx context.Context, check func(stored runtime.Object) error) con
 
 // Limiter records patches for WithCostLimit.
 type Limiter struct {
-	scheme *scheme.Scheme
-	costs  *patchcost.Estimator
+	scheme     *scheme.Scheme
+	costs      *patchcost.Estimator
+	quantities *quantities.Checker
 }
 
 // NewLimiter returns a Limiter for the kinds in s.
-func NewLimiter(s *scheme.Scheme, costs *patchcost.Estimator) Limiter {
-	return Limiter{scheme: s, costs: costs}
+func NewLimiter(s *scheme.Scheme, costs *patchcost.Estimator, checker *quantities.Checker) Limiter {
+	return Limiter{scheme: s, costs: costs, quantities: checker}
 }
 
 // Filter is a go-restful filter that records the body of each PATCH request.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
@@ -36,7 +37,7 @@ func TestCostDependsOnRequestedVersion(t *testing.T) {
 		return nil
 	})
 	require.NoError(t, err)
-	limiter := NewLimiter(&scheme.Scheme{Scheme: s, Convertor: s}, patchcost.NewEstimator(nil))
+	limiter := NewLimiter(&scheme.Scheme{Scheme: s, Convertor: s}, patchcost.NewEstimator(nil), quantities.NewChecker(s))
 	check := func(version string) error {
 		p := &patch{kind: types.ApplyYAMLPatchType, target: kind.WithVersion(version), Limiter: limiter}
 		p.body.WriteString("{}")
