@@ -21,7 +21,7 @@ import (
 
 func TestItemsInKeys(t *testing.T) {
 	t.Parallel()
-	const entries = 1000
+	const entries = 400 // the YAML encoder takes keys of up to 1,024 bytes
 	list := "[" + strings.Repeat("0,", entries-1) + "0]"
 	escaped := strings.ReplaceAll(list, ",", `\u002c`)
 	managed := func(fields string) runtime.Object {

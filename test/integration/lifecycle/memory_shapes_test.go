@@ -43,7 +43,7 @@ type shape struct {
 	kind kind
 	// field is the top-level field that has the entries, and value its JSON, with "@" in their place. In entry, "#" is its number.
 	field, value, entry string
-	// valid is true if the server can store the object.
+	// valid is true if the server can store the object, and list it in every format.
 	valid bool
 }
 
@@ -83,6 +83,7 @@ func denseShapes(t *testing.T) []shape {
 	binding := newKind("/apis/"+rbac+"/clusterrolebindings", rbac, "ClusterRoleBinding", "roleRef: {kind: ClusterRole, name: none}")
 	request := `{"signerName":"example.com/a","request":"` + ts.NestedMap(t, csr.object, "spec")["request"].(string) + `",`
 	managed := meta + `"managedFields":[{"manager":"m","operation":"Update","apiVersion":"certificates.k8s.io/v1","fieldsType":"FieldsV1","fieldsV1":`
+	nested := strings.Repeat(`{\"\":`, 10) + "0" + strings.Repeat("}", 10)
 	return []shape{
 		{"empty containers", daemonSet, "spec", pod + `"containers":[@]}}}`, `{}`, false},
 		{"containers", daemonSet, "spec", pod + `"containers":[@]}}}`, `{"name":"c#","image":"i"}`, true},
@@ -96,8 +97,8 @@ func denseShapes(t *testing.T) []shape {
 		{"unknown usages", csr, "spec", request + `"usages":[@]}`, `"u"`, false},
 		{"invalid labels", csr, "metadata", meta + `"labels":{@}}`, `"-/-#":"-"`, false},
 		{"invalid metadata finalizers", csr, "metadata", meta + `"finalizers":[@]}`, `"-/-"`, false},
-		{"objects in a managed value", csr, "metadata", managed + `{"v:[@]":{}}}]}`, strings.Repeat(`{\"\":`, 10) + "0" + strings.Repeat("}", 10), true},
-		{"objects in a managed key", csr, "metadata", managed + `{"k:{\"a\":[@]}":{}}}]}`, `{\"\":{\"\":0}}`, true},
+		{"objects in a managed value", csr, "metadata", managed + `{"v:[@]":{}}}]}`, nested, false}, // YAML responses cannot have such a long key,
+		{"objects in managed keys", csr, "metadata", managed + `{@}}]}`, `"k:{\"#\":` + nested + `}":{}`, true},
 		{"empty owners", lease, "metadata", meta + `"ownerReferences":[@]}`, `{}`, false},
 		{"empty managers", event, "metadata", meta + `"managedFields":[@]}`, `{}`, false},
 		{"nested objects", revision, "data", `{"a":[@]}`, `{"":{"":{}}}`, true},
@@ -136,6 +137,7 @@ func (s shape) request(t *testing.T, contentType string, entries int) ts.Request
 	require.NoError(t, err)
 	switch contentType {
 	case ts.ContentYAML, ts.ApplyPatch:
+		body = bytes.Replace(body, []byte(`{"v:`), []byte(`{? "v:`), 1) // a long key must be explicit
 		body = append([]byte("# not JSON\n"), body...)
 	case ts.JSONPatch:
 		body = fmt.Appendf(nil, `[{"op":"add","path":"/%s","value":%s}]`, s.field, object[s.field])
