@@ -6,6 +6,7 @@ package quantities
 import (
 	"bytes"
 	"encoding/json"
+	"math"
 	"reflect"
 	"strings"
 	"sync"
@@ -31,6 +32,9 @@ const cborPrefix = "\xd9\xd9\xf7"
 
 // plainCBOR accepts no chunks and no tags, so each string is in the document as it is decoded. The options are valid.
 var plainCBOR, _ = fxcbor.DecOptions{IndefLength: fxcbor.IndefLengthForbidden, TagsMd: fxcbor.TagsForbidden}.DecMode()
+
+// anyCBOR accepts every document that the decoder finds well formed.
+var anyCBOR, _ = fxcbor.DecOptions{MaxNestedLevels: math.MaxUint16, MaxArrayElements: math.MaxInt32, MaxMapPairs: math.MaxInt32}.DecMode()
 
 // Checker checks bodies. It is safe for concurrent use.
 type Checker struct {
@@ -107,6 +111,9 @@ func (c *Checker) check(mediaType string, body []byte, target schema.GroupVersio
 
 func (c *Checker) checkCBOR(body []byte) error {
 	if !mayHave(body, false) && plainCBOR.Wellformed(bytes.TrimPrefix(body, []byte(cborPrefix))) == nil {
+		return nil
+	}
+	if anyCBOR.Wellformed(body) != nil { // the decoder checks this first
 		return nil
 	}
 	var content any
