@@ -83,7 +83,11 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
+// unavailable leaves the error about an unreachable etcd as it is, so that all requests report an outage alike.
 func unavailable(err error) error {
+	if apierrors.IsServiceUnavailable(err) {
+		return err
+	}
 	return apierrors.NewServiceUnavailable(fmt.Sprintf("checking whether an object has outlived its namespace: %v", err))
 }
 
