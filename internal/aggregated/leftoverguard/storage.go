@@ -4,6 +4,7 @@
 package leftoverguard
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,15 +112,12 @@ func (s guardedStorage) prepareCreation(ctx context.Context, object metav1.Objec
 	return nil
 }
 
-// GuaranteedUpdate implements storage.Interface. It checks the preconditions itself, because their errors quote the object.
+// GuaranteedUpdate implements storage.Interface.
 func (s guardedStorage) GuaranteedUpdate(ctx context.Context, key string, out runtime.Object, ignoreNotFound bool,
 	preconditions *storage.Preconditions, update storage.UpdateFunc, cached runtime.Object) error {
 	var kept bool
 	guarded := func(existing runtime.Object, meta storage.ResponseMeta) (runtime.Object, *uint64, error) {
 		if err := s.check(ctx, existing); err != nil {
-			return nil, nil, err
-		}
-		if err := preconditions.Check(key, existing); err != nil {
 			return nil, nil, err
 		}
 		creating := existing.(metav1.Object).GetResourceVersion() == ""
@@ -133,7 +131,12 @@ func (s guardedStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 		kept, err = s.keep(ctx, updated.(metav1.Object))
 		return updated, ttl, err
 	}
-	if err := s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, nil, guarded, cached); err != nil || !kept {
+	err := s.Interface.GuaranteedUpdate(ctx, key, out, ignoreNotFound, preconditions, guarded, cached)
+	// A precondition fails before the update is called, and its error quotes the object.
+	if storage.IsInvalidObj(err) {
+		return cmp.Or(s.Get(ctx, key, storage.GetOptions{IgnoreNotFound: true}, out), err)
+	}
+	if err != nil || !kept {
 		return err
 	}
 	return s.confirmKept(ctx, key, out.(metav1.Object))
