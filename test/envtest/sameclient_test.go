@@ -212,11 +212,15 @@ type recorder[O client.Object, L client.ObjectList, A runtime.ApplyConfiguration
 
 var varying = regexp.MustCompile(`"(uid|resourceVersion|continue|time|\w+Time|\w+Timestamp)": "[^"]*"`)
 
+// notProjected matches the conditions with which a renamed DaemonSet says that it runs no pods.
+var notProjected = regexp.MustCompile(`,\s*"conditions": \[[^\]]*"NamespaceNotEnabled"[^\]]*\]`)
+
 func (r *recorder[O, L, A]) record(result any, err error) {
 	r.g.THelper()
 	r.g.Expect(err).NotTo(HaveOccurred())
 	text, err := json.MarshalIndent(result, "", " ")
 	r.g.Expect(err).NotTo(HaveOccurred())
+	text = notProjected.ReplaceAll(text, nil)
 	r.results = append(r.results, strings.ReplaceAll(varying.ReplaceAllString(string(text), "$1"), r.kind.GroupVersion().String(), "API"))
 }
 

@@ -77,7 +77,7 @@ func TestTestClusterSummaryOfSources(t *testing.T) {
 		command: `pinnace test-cluster --aggregated sh -ec '
 			kubectl explain daemonsets.spec --api-version=apps.pinnace.dev/v1
 			kubectl create namespace demo
-			kubectl create -k artifacts/examples/kustomize/renamed' >/dev/null; echo $?`,
+			kubectl create -k artifacts/examples/kustomize/renamed 2>&1' >/dev/null; echo $?`,
 		output: `Not ready in the test cluster:
   DaemonSet.apps.pinnace.dev demo/agent: not projected
     This DaemonSet is only stored and runs no pods, because its namespace is not listed in Pinnace's --daemonset-namespaces.

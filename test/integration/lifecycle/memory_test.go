@@ -260,7 +260,7 @@ func TestDenseLists(t *testing.T) {
 	}
 }
 
-// The cells of a table have every name, so they are far larger than the metadata.
+// A cell that had every name would be far larger than the metadata.
 func TestTableOfLargeCSRs(t *testing.T) {
 	t.Parallel()
 	require.FullRun(t)
@@ -280,7 +280,7 @@ func TestTableOfLargeCSRs(t *testing.T) {
 	if rows != stored || stored < 50 {
 		t.Errorf("got %d rows for %d CSRs, want at least 50 of each", rows, stored)
 	}
-	s.send(t, ts.Request{Method: http.MethodGet, Path: ts.CSRsPath, Accept: ts.AcceptTable}, http.StatusInsufficientStorage)
+	s.send(t, ts.Request{Method: http.MethodGet, Path: ts.CSRsPath, Accept: ts.AcceptTable}, http.StatusOK)
 }
 
 // A server without a limit stands in for an earlier release. Its patches store an object that no body could have.

@@ -111,9 +111,8 @@
   better: Deployment tools do not report a success for a DaemonSet that runs no pods.
 - id: renamed-conditions-owner
   modes: [renamed]
-  paths: ['.*/fieldsV1/f:status/f:conditions/\.']
-  theirs: '^\{\}$'
-  ours: '^<not there>$'
+  paths: ['.*/fieldsV1/f:status/f:conditions/\.', /message, /details/causes/0/message]
+  rewrite: {from: '^\{\}$|^<not there>$|(f:conditions\\+":\{)\\+"\.\\+":\{\},', to: '${1}'}
   reason: That DaemonSet already has a list of conditions, so the first client that adds one does not own the list.
   better: The client owns the same conditions.
 - id: renamed-short-names
