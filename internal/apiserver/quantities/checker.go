@@ -31,9 +31,13 @@ import (
 const cborPrefix = "\xd9\xd9\xf7"
 
 // plainCBOR accepts no chunks and no tags, so each string is in the document as it is decoded. The options are valid.
+//
+//nolint:gochecknoglobals // a mode is immutable
 var plainCBOR, _ = fxcbor.DecOptions{IndefLength: fxcbor.IndefLengthForbidden, TagsMd: fxcbor.TagsForbidden}.DecMode()
 
 // anyCBOR accepts every document that the decoder finds well formed.
+//
+//nolint:gochecknoglobals // a mode is immutable
 var anyCBOR, _ = fxcbor.DecOptions{MaxNestedLevels: math.MaxUint16, MaxArrayElements: math.MaxInt32, MaxMapPairs: math.MaxInt32}.DecMode()
 
 // Checker checks bodies. It is safe for concurrent use.
