@@ -114,7 +114,9 @@ func installPreviousRenamed(sh *shell) {
 }
 
 func upgradeRenamed(sh *shell) {
-	sh.preserves(secretChecksum("pinnace-serving")+`; kubectl get -o yaml`+agent, func() {
+	// The DaemonSet gains conditions that say that it is not projected.
+	const content = `-o 'jsonpath={.metadata.uid} {.metadata.generation} {.metadata.annotations} {.spec}'`
+	sh.preserves(secretChecksum("pinnace-serving")+`; kubectl get`+agent+content, func() {
 		rollOut(sh, `kubectl apply -k artifacts/overlays/renamed; kubectl rollout status statefulset/pinnace-etcd -n pinnace-system`)
 	})
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
