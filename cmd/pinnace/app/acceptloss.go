@@ -13,6 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
@@ -102,7 +103,7 @@ func (o *acceptLossOptions) acceptInDataDir(cmd *cobra.Command) (err error) {
 	if err := binding.Accept(ctx, binding.DataDir(o.dataDir), o.losses); err != nil {
 		return err
 	}
-	cmd.PrintErrf("The next standalone server that starts in %s accepts the loss.\n", printable(o.dataDir))
+	cmd.PrintErrf("The next standalone server that starts in %s accepts the loss.\n", printable.Text(o.dataDir))
 	return nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"k8s.io/component-base/term"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 )
 
 // stdioName is the file name that stands for standard input or output.
@@ -124,7 +125,7 @@ func writeBackup(cmd *cobra.Command, file backup.File, writeArchive func(io.Writ
 
 func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 	for _, authority := range contents.ExternalKeys {
-		defer cmd.PrintErrf("The key of CA %s that is in a device is NOT INCLUDED: back it up with that device's tools.\n", printable(authority))
+		defer cmd.PrintErrf("The key of CA %s that is in a device is NOT INCLUDED: back it up with that device's tools.\n", printable.Text(authority))
 	}
 	if contents.Cluster != nil {
 		printClusterContents(cmd, contents)
@@ -143,7 +144,7 @@ func printArchiveContents(cmd *cobra.Command, contents backup.Contents) {
 
 // progressOf returns a function that prints progress messages. They go to stderr, because the archive may be written to stdout.
 func progressOf(cmd *cobra.Command) backup.Progress {
-	return func(line string) { cmd.PrintErrln(printable(line)) }
+	return func(line string) { cmd.PrintErrln(printable.Text(line)) }
 }
 
 func oneFileArg(_ *cobra.Command, args []string) error {

@@ -23,6 +23,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/recovery"
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -79,7 +80,7 @@ func (f *installationFlags) connect(cmd *cobra.Command) (_ recovery.Installation
 	return recovery.Installation{
 		Config: config, Client: client, Service: service, Program: "/" + cmd.Root().Name(),
 		Exec: recovery.RemoteExec(config, client), Timeout: f.timeout, Progress: progressOf(cmd),
-	}, printable(fmt.Sprintf("%s in cluster %q at %s", f.service, file.Context().Cluster, config.Host)), err
+	}, printable.Text(fmt.Sprintf("%s in cluster %q at %s", f.service, file.Context().Cluster, config.Host)), err
 }
 
 func (o *backupOptions) runInCluster(cmd *cobra.Command) error {
@@ -98,7 +99,7 @@ func (o *backupOptions) runInCluster(cmd *cobra.Command) error {
 			return nil
 		}
 		for _, line := range table {
-			_, _ = fmt.Fprintln(cmd.OutOrStdout(), printable(line))
+			_, _ = fmt.Fprintln(cmd.OutOrStdout(), printable.Text(line))
 		}
 		return nil
 	}
@@ -160,7 +161,7 @@ func printClusterContents(cmd *cobra.Command, contents backup.Contents) {
 		secrets = strings.ReplaceAll(strings.Join(slices.Sorted(maps.Keys(contents.Secrets)), ", "), ".json", "") + " (private keys)"
 	}
 	cmd.PrintErrf("  created   %s\n  from      %s\n  database  %d objects in %s\n  Secrets   %s\n", contents.CreatedAt.Format(time.RFC3339),
-		printable(contents.Cluster.Service), contents.Objects, printable(strings.ReplaceAll(strings.Join(contents.Cluster.KeyRanges, ", "), "/", "")), printable(secrets))
+		printable.Text(contents.Cluster.Service), contents.Objects, printable.Text(strings.ReplaceAll(strings.Join(contents.Cluster.KeyRanges, ", "), "/", "")), printable.Text(secrets))
 	if contents.Cluster.GroupSuffix == "" && !slices.Contains(contents.Cluster.KeyRanges, "certificatesigningrequests/") {
 		cmd.PrintErrln("Objects of Kubernetes API groups, such as CSRs, are NOT INCLUDED: a backup of the cluster's etcd covers them.")
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -154,7 +155,7 @@ func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time
 		record.ManagedFields = nil
 		text, err := json.MarshalIndent(item{record, f.filter.StateOf(record, now), f.renewals[record.Name]}, "    ", "  ")
 		if err == nil {
-			_, err = fmt.Fprintf(out, "%s\n    %s", separator, printableJSON(string(text)))
+			_, err = fmt.Fprintf(out, "%s\n    %s", separator, printable.JSON(string(text)))
 		}
 		separator = ","
 		return err
@@ -242,7 +243,7 @@ func joinNames(names []string) string {
 
 func tableRow(cells ...string) string {
 	for i, cell := range cells {
-		cells[i] = cmp.Or(printable(cell), "<none>")
+		cells[i] = cmp.Or(printable.Text(cell), "<none>")
 	}
 	return strings.Join(cells, "\t") + "\n"
 }

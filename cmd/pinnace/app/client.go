@@ -10,15 +10,14 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
-	"unicode/utf16"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 )
 
 // connectionAnnotation marks the flags that configure the server connection. Help and the CLI reference list them separately.
@@ -139,12 +138,12 @@ func (c *clientCommand) connect(ctx context.Context) (*caclient.Client, error) {
 
 // report prints a line of progress to standard error.
 func (c *clientCommand) report(format string, args ...any) {
-	_, _ = fmt.Fprintln(c.ErrOrStderr(), printable(fmt.Sprintf(format, args...)))
+	_, _ = fmt.Fprintln(c.ErrOrStderr(), printable.Text(fmt.Sprintf(format, args...)))
 }
 
 // printLine prints a line of the result to standard output.
 func (c *clientCommand) printLine(format string, args ...any) {
-	_, _ = fmt.Fprintln(c.OutOrStdout(), printable(fmt.Sprintf(format, args...)))
+	_, _ = fmt.Fprintln(c.OutOrStdout(), printable.Text(fmt.Sprintf(format, args...)))
 }
 
 func printJSON[T any](out io.Writer, value T) error {
@@ -155,36 +154,8 @@ func printJSON[T any](out io.Writer, value T) error {
 	if err := encoder.Encode(value); err != nil {
 		return err
 	}
-	_, err := io.WriteString(out, printableJSON(text.String()))
+	_, err := io.WriteString(out, printable.JSON(text.String()))
 	return err
-}
-
-// printableJSON escapes the control characters that encoding/json leaves as they are. The decoded value stays the same.
-func printableJSON(text string) string {
-	var out strings.Builder
-	for _, r := range text {
-		if r == '\n' || strconv.IsGraphic(r) {
-			out.WriteRune(r)
-			continue
-		}
-		for _, unit := range utf16.AppendRune(nil, r) {
-			fmt.Fprintf(&out, `\u%04x`, unit)
-		}
-	}
-	return out.String()
-}
-
-// printable escapes control characters, because other users control the names and messages that the server returns.
-func printable(text string) string {
-	var out strings.Builder
-	for _, r := range text {
-		if strconv.IsGraphic(r) {
-			out.WriteRune(r)
-		} else {
-			out.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-		}
-	}
-	return out.String()
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -16,6 +16,7 @@ import (
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 )
 
 func newSetupEnvtest(o Options) *cobra.Command {
@@ -119,7 +120,7 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 			return fmt.Errorf("writing the stand-ins: %w", err)
 		}
 		if server := os.Getenv("TEST_ASSET_KUBE_APISERVER"); server != "" && !standin.InRun() {
-			cmd.PrintErrln("warning: envtest prefers TEST_ASSET_KUBE_APISERVER to this directory, so tests will run on", printable(server))
+			cmd.PrintErrln("warning: envtest prefers TEST_ASSET_KUBE_APISERVER to this directory, so tests will run on", printable.Text(server))
 		}
 		if format != "env" && !standin.CachesSafely(result) {
 			cmd.PrintErrln(cachedResultsNote)

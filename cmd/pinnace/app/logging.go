@@ -16,6 +16,7 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/internal/process/progress"
 )
 
@@ -78,7 +79,7 @@ func (w escapingWriter) Write(entry []byte) (int, error) {
 		if escaped.Len() > 0 && indentation == "" {
 			indentation = "\t"
 		}
-		escaped.WriteString(indentation + printable(strings.TrimSuffix(text, "\n")) + "\n")
+		escaped.WriteString(indentation + printable.Text(strings.TrimSuffix(text, "\n")) + "\n")
 	}
 	if _, err := w.out.Write(escaped.Bytes()); err != nil {
 		return 0, err

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -143,7 +144,7 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 	}
 	if custom := slices.DeleteFunc(result.Authorities, isDefault); len(custom) > 0 {
 		cmd.PrintErrf("warning: the backup does not include the signers file. Unless the server gets it with --signers-config, these CAs are unused: %s\n",
-			printable(strings.Join(custom, ", ")))
+			printable.Text(strings.Join(custom, ", ")))
 	}
 	if result.Replaced != "" {
 		cmd.PrintErrf("The previous data is in %s. Delete it when you no longer need it.\n", result.Replaced)
@@ -152,9 +153,9 @@ func (o *restoreOptions) printResult(cmd *cobra.Command, result backup.Result) {
 
 func printCarriedOver(cmd *cobra.Command, carried backup.CarriedOver) {
 	for _, note := range carried.Notes {
-		cmd.PrintErrln(printable(note))
+		cmd.PrintErrln(printable.Text(note))
 	}
 	for _, warning := range carried.Warnings {
-		cmd.PrintErrf("warning: %s\n", printable(warning))
+		cmd.PrintErrf("warning: %s\n", printable.Text(warning))
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 	"github.com/pinnace-io/pinnace/pkg/version"
@@ -83,7 +84,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 
 func printError(stderr io.Writer, err error) {
 	for line := range strings.SplitSeq(err.Error(), "\n") {
-		_, _ = fmt.Fprintf(stderr, "error: %s\n", printable(strings.ReplaceAll(line, "\t", "  ")))
+		_, _ = fmt.Fprintf(stderr, "error: %s\n", printable.Text(strings.ReplaceAll(line, "\t", "  ")))
 	}
 }
 

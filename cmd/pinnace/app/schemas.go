@@ -12,6 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/schemas"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 )
 
 func newSchemas() *cobra.Command {
@@ -43,7 +44,7 @@ are replaced, and other files are left alone.`,
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Wrote %d schemas to %s\n", count, printable(args[0]))
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Wrote %d schemas to %s\n", count, printable.Text(args[0]))
 		return err
 	}
 	return command

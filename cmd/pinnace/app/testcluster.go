@@ -20,6 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testcluster"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -157,7 +158,7 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 	configureProcess(cmd.Context())
 	settings := testcluster.SettingsOf(f.serverArgs(cmd))
 	for _, change := range f.last.Changes(settings) { // before the start, which a change can prevent
-		cmd.PrintErrln("warning:", printable(change))
+		cmd.PrintErrln("warning:", printable.Text(change))
 	}
 	cluster, err := testcluster.Start(cmd.Context(), o, cmd.ErrOrStderr())
 	if err != nil {
@@ -165,13 +166,13 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 		waited := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
 			errors.Is(err, launcher.ErrExited)
 		if last := dir.LastError(); last != "" && waited && dir.Temporary { // the log is about to be removed
-			cmd.PrintErrln("The last error in the log:", printable(last))
+			cmd.PrintErrln("The last error in the log:", printable.Text(last))
 		}
 		return err
 	}
 	if !dir.Temporary {
 		if change := cluster.VersionChange(cmd.Context()); change != "" && f.last == nil {
-			cmd.PrintErrln("warning:", printable(change))
+			cmd.PrintErrln("warning:", printable.Text(change))
 		}
 		if err := dir.SaveSettings(settings); err != nil {
 			return errors.Join(err, cluster.Stop(cmd.Context()))
@@ -192,13 +193,13 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 func (f *testClusterFlags) reportAssumptions(cmd *cobra.Command, cluster *testcluster.Cluster) error {
 	lines, err := cluster.Assumptions(cmd.Context())
 	if err != nil {
-		cmd.PrintErrln("warning: cannot list all assumptions:", printable(err.Error()))
+		cmd.PrintErrln("warning: cannot list all assumptions:", printable.Text(err.Error()))
 	}
 	if len(lines) > 0 {
 		cmd.PrintErrln("Assumed, because the test cluster runs no containers:")
 	}
 	for _, line := range lines {
-		cmd.PrintErrln("  " + printable(line))
+		cmd.PrintErrln("  " + printable.Text(line))
 	}
 	if f.failOnAssumptions && (len(lines) > 0 || err != nil) {
 		return errors.New("--fail-on-assumptions is set, and the result rests on assumptions")
@@ -234,10 +235,10 @@ func runInCluster(cmd *cobra.Command, args []string, cluster *testcluster.Cluste
 	}
 	lines, err := cluster.Summary(cmd.Context(), failure != nil)
 	if err != nil {
-		cmd.PrintErrln("warning: cannot complete the summary:", printable(err.Error()))
+		cmd.PrintErrln("warning: cannot complete the summary:", printable.Text(err.Error()))
 	}
 	for _, line := range lines {
-		cmd.PrintErrln(printable(line))
+		cmd.PrintErrln(printable.Text(line))
 	}
 	return failure
 }

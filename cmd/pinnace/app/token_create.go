@@ -19,6 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -118,7 +119,7 @@ func (f *tokenFlags) complete(c *clientCommand) (request enrollment.TokenRequest
 		_, err = filesOf(request.Path)
 		errs = append(errs, err)
 	}
-	if printable(request.Path) != request.Path {
+	if printable.Text(request.Path) != request.Path {
 		errs = append(errs, fmt.Errorf("--path %q has a control character", request.Path))
 	}
 	if request.TTL < time.Second || request.TTL > maxTokenTTL {

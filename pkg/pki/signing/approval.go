@@ -10,6 +10,7 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
@@ -30,7 +31,7 @@ type Verdict struct {
 func (v Verdict) Explanation() string {
 	var text strings.Builder
 	for _, err := range slices.Concat(v.Failed, v.Unauthorized, v.Unmatched) {
-		text.WriteString("; " + shorten(escaped(strings.TrimSpace(err.Error())), maxMessageBytes))
+		text.WriteString("; " + shorten(printable.Text(strings.TrimSpace(err.Error())), maxMessageBytes))
 	}
 	return text.String()
 }

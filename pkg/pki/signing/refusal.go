@@ -6,7 +6,6 @@ package signing
 import (
 	"crypto"
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 )
@@ -52,19 +51,6 @@ const (
 
 // quoted truncates and quotes a user-supplied value, so that it can be included in a message.
 func quoted(value string) string { return fmt.Sprintf("%q", shorten(value, maxValueBytes)) }
-
-// escaped replaces the characters that are not graphic with escape sequences.
-func escaped(text string) string {
-	var out strings.Builder
-	for _, r := range text {
-		if strconv.IsGraphic(r) {
-			out.WriteRune(r)
-		} else {
-			out.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-		}
-	}
-	return out.String()
-}
 
 func shorten(text string, limit int) string {
 	text = strings.ToValidUTF8(text, "\uFFFD")
