@@ -8,6 +8,8 @@ import (
 	"io"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/pinnace-io/pinnace/internal/process/printable"
 )
 
 // Print writes the findings in columns, wrapped at width. Commands are never split, so that they can be copied. If width is zero, each
@@ -29,6 +31,9 @@ func (r Report) Print(out io.Writer, width int) {
 			} else {
 				lines[0] += " " + strings.Join(remedy, " ")
 			}
+		}
+		for i, line := range lines {
+			lines[i] = printable.Text(line)
 		}
 		_, _ = fmt.Fprintln(out, head+strings.Join(lines, "\n"+strings.Repeat(" ", len(head))))
 	}

@@ -51,6 +51,24 @@ problem  oars   there are none
 	}
 }
 
+// A finding can repeat the message of a webhook, a condition or an error, which other users control.
+func TestPrintEscapesControlCharacters(t *testing.T) {
+	t.Parallel()
+	report := doctor.Report{Findings: []doctor.Finding{
+		{Check: "etcd", Status: doctor.Problem, Message: "down\x1b[2K\nok", Remedy: "restart\a", Command: "restart\u009b"},
+	}}
+	for width, want := range map[int]string{
+		0:  `problem  etcd  down\x1b[2K\nok → restart\a: restart\u009b` + "\n",
+		80: `problem  etcd  down\x1b[2K ok` + "\n" + `               → restart\a: restart\u009b` + "\n",
+	} {
+		var got strings.Builder
+		report.Print(&got, width)
+		if diff := cmp.Diff(want, got.String()); diff != "" {
+			t.Errorf("printed with width %d (-want +got):\n%s", width, diff)
+		}
+	}
+}
+
 // TestFiles checks that every manifest path mentioned in a remedy exists.
 func TestFiles(t *testing.T) {
 	t.Parallel()
