@@ -29,7 +29,9 @@ const maxAttempts = 10
 type connections struct {
 	// client uses the members that serve. direct is for calls that name a member, whatever its state.
 	client, direct *clientv3.Client
-	// gate is nil if memberAddresses is.
+	// members has a connection to each endpoint, if there are several.
+	members []clientv3.KV
+	// gate is nil without a choice of members, or if memberAddresses is.
 	gate   *membergate.Gate
 	opened []io.Closer
 }
@@ -38,20 +40,25 @@ func (c *connections) open(config ExternalConfig) (err error) {
 	if c.direct, err = c.newClient(config); err != nil {
 		return err
 	}
-	addresses := memberAddresses(config.Endpoints)
-	if addresses == nil {
-		c.client = c.direct
+	c.client = c.direct
+	if len(config.Endpoints) == 1 {
 		return nil
 	}
-	checks := map[string]membergate.Check{}
-	for i, endpoint := range config.Endpoints {
+	for _, endpoint := range config.Endpoints {
 		connection, err := c.direct.Dial(endpoint)
 		if err != nil {
 			return err
 		}
 		c.opened = append(c.opened, connection)
-		kv := clientv3.NewKVFromKVClient(pb.NewKVClient(connection), c.direct)
-		checks[addresses[i]] = func(ctx context.Context) error { return checkRead(ctx, kv, config.Prefix) }
+		c.members = append(c.members, clientv3.NewKVFromKVClient(pb.NewKVClient(connection), c.direct))
+	}
+	addresses := memberAddresses(config.Endpoints)
+	if addresses == nil {
+		return nil
+	}
+	checks := map[string]membergate.Check{}
+	for i, member := range c.members {
+		checks[addresses[i]] = func(ctx context.Context) error { return checkRead(ctx, member, config.Prefix) }
 	}
 	c.gate = membergate.New(checks)
 	c.client, err = c.newClient(config, grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
@@ -93,12 +100,8 @@ func (c *connections) closeAll() {
 	}
 }
 
-// memberAddresses returns the host:port of each endpoint. It returns nil if there is no choice of members, or if one needs gRPC's
-// own dialer, for a Unix socket or a proxy.
+// memberAddresses returns the host:port of each endpoint. It returns nil if one needs gRPC's own dialer, for a Unix socket or a proxy.
 func memberAddresses(endpoints []string) (addresses []string) {
-	if len(endpoints) < 2 {
-		return nil
-	}
 	for _, address := range endpoints {
 		if strings.HasPrefix(address, "unix:") || strings.HasPrefix(address, "unixs:") {
 			return nil

@@ -225,10 +225,10 @@ func (x *External) probe(ctx context.Context) error {
 			return err
 		}
 	}
-	results := make(chan error, 2)
-	read := func() {
+	results := make(chan error, 1+len(x.members))
+	read := func(from clientv3.KV) {
 		for {
-			err := checkRead(ctx, x.client, x.config.Prefix)
+			err := checkRead(ctx, from, x.config.Prefix)
 			// Retry after an etcd leader change. A leader change fails all pending reads, so without a retry every replica would
 			// become unready at once.
 			if !errors.Is(err, rpctypes.ErrLeaderChanged) || ctx.Err() != nil {
@@ -237,7 +237,7 @@ func (x *External) probe(ctx context.Context) error {
 			}
 		}
 	}
-	go read()
+	go read(x.client)
 	select {
 	case err := <-results:
 		if err == nil {
@@ -246,8 +246,10 @@ func (x *External) probe(ctx context.Context) error {
 		return x.diagnose(ctx, err)
 	case <-time.After(checkTimeout / 10):
 	}
-	// Send a second read, which goes to the next member, so that one unresponsive member does not make every replica unready.
-	go read()
+	// Ask each member, so that an unresponsive one does not make every replica unready. The client could choose it again.
+	for _, member := range x.members {
+		go read(member)
+	}
 	diagnoseCtx, cancel := context.WithTimeout(ctx, checkTimeout/2)
 	defer cancel()
 	diagnosis := x.diagnose(diagnoseCtx, fmt.Errorf("read timed out after %s", checkTimeout))

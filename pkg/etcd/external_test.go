@@ -218,6 +218,31 @@ func TestExternalWithAMemberThatHangs(t *testing.T) {
 	}
 }
 
+// hangingKV stands for a client whose calls all go to a member that hangs, as when it has not yet connected to another one.
+type hangingKV struct {
+	clientv3.KV
+}
+
+func (hangingKV) Get(ctx context.Context, _ string, _ ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestProbeDoesNotDependOnTheClientsChoiceOfMember(t *testing.T) {
+	t.Parallel()
+	address := freePort(t, "http")
+	startEtcdServer(t, address)
+	member := newTCPProxy(t, address.Host)
+	x := connect(t, ExternalConfig{Endpoints: []string{"http://" + member.Addr().String(), address.String()}})
+	ctx, cancel := context.WithTimeout(t.Context(), require.Timeout)
+	defer cancel()
+	require.NoError(t, WaitReady(ctx, x))
+	member.hang.Lock()
+	t.Cleanup(member.hang.Unlock)
+	x.client.KV = hangingKV{KV: x.client.KV}
+	require.NoError(t, x.probe(ctx))
+}
+
 type electingKV struct {
 	clientv3.KV
 
