@@ -41,8 +41,9 @@ func installWithExternalEtcd(sh *shell) {
 		servers = append(servers, fmt.Sprintf("https://pinnace-etcd-%d.pinnace-etcd.pinnace-system.svc:2379", member))
 	}
 	sh.run(`ETCD_SERVERS=` + strings.Join(servers, ",") + `; ` + sh.docs(helmPage, "External etcd", 1) + ` --values=testdata/approval.yaml`)
+	// This release uses a different etcd key prefix, so it has the earlier release's CA keys, but not its database.
+	acceptLostDatabase(sh)
 	signAutomatically(sh, "certificates.pinnace.dev")
-	// This release uses a different etcd key prefix, so it does not see the objects of the earlier release.
 	sh.expect(`kubectl get daemonsets.apps.pinnace.dev -o name`, "")
 }
 
@@ -105,9 +106,13 @@ func emptyEtcd(sh *shell) {
 		sh.retry(`kubectl get events -n demo --field-selector=reason=SourceMissing,involvedObject.name=greeter -o name | grep .`)
 		recreateAgent(sh)
 	})
+	acceptLostDatabase(sh)
+	doctor(sh)
+}
+
+func acceptLostDatabase(sh *shell) {
 	doctorReports(sh, "accept-loss --database")
 	sh.run(`pinnace accept-loss --database --service=pinnace-system/pinnace`)
-	doctor(sh)
 }
 
 func uninstallChart(sh *shell) {
