@@ -26,7 +26,11 @@ const (
 	// the longer emptySettleTime, because it is usually in the middle of being rewritten.
 	settleTime      = 100 * time.Millisecond
 	emptySettleTime = 5 * time.Second
+	// settleTimeout ends the wait for a file that keeps changing. With period, it limits how long removed access can last.
+	settleTimeout = 9 * time.Second
 )
+
+var errUnsettled = errors.New("the file keeps changing, so its writer may not have finished")
 
 // ErrLater marks a failure of the File.Use callback as temporary. The callback is retried the next time the file is checked.
 var ErrLater = errors.New("will retry")
@@ -40,12 +44,14 @@ type File struct {
 	Settle time.Duration
 	// Use is the callback that loads new content. If it fails, it must leave the previous configuration in effect.
 	Use func(ctx context.Context, content []byte) error
-	// Withdraw, if set, is called once Use has failed for new content, or with no content if the file is unreadable. It
-	// suspends the parts of the previous configuration that the content may no longer grant, until Use succeeds.
+	// Withdraw, if set, is called if Use fails for new content or the content keeps changing, and with no content if the file is
+	// unreadable. It suspends the parts of the previous configuration that the content may no longer grant, until Use succeeds.
 	Withdraw func(ctx context.Context, content []byte, cause error)
 
 	// retry is true if Seen must be loaded again, even if it does not change.
 	retry bool
+	// unsettled is true if Seen did not stay unchanged for long enough, so that it still counts as new.
+	unsettled bool
 }
 
 // Run reloads the file whenever it changes, until ctx is canceled. If the path is a pipe, Run never reloads it.
@@ -80,11 +86,11 @@ func (f *File) Run(ctx context.Context) {
 // reload passes the file's content to f.Use if the content has changed. It reports whether new content was loaded.
 func (f *File) reload(ctx context.Context) (changed bool, err error) {
 	content, err := f.read(ctx)
-	isNew := !bytes.Equal(content, f.Seen)
+	isNew := f.isNew(content)
 	if ctx.Err() != nil || (err == nil && !isNew && !f.retry) {
 		return false, nil
 	}
-	f.Seen, f.retry = content, true
+	f.Seen, f.retry, f.unsettled = content, true, errors.Is(err, errUnsettled)
 	if err == nil {
 		err = f.Use(ctx, content)
 		f.retry = errors.Is(err, ErrLater)
@@ -99,7 +105,11 @@ func (f *File) reload(ctx context.Context) (changed bool, err error) {
 // empty and then partial.
 func (f *File) read(ctx context.Context) ([]byte, error) {
 	content, err := userfile.Read(f.Path)
-	for stable := time.Duration(0); !bytes.Equal(content, f.Seen) && !f.isSettled(content, stable); stable += settleTime {
+	deadline := time.Now().Add(settleTimeout)
+	for stable := time.Duration(0); f.isNew(content) && !f.isSettled(content, stable); stable += settleTime {
+		if !time.Now().Before(deadline) {
+			return content, errUnsettled
+		}
 		if !sleep.For(ctx, settleTime) {
 			return nil, context.Cause(ctx)
 		}
@@ -111,6 +121,8 @@ func (f *File) read(ctx context.Context) ([]byte, error) {
 	}
 	return content, err
 }
+
+func (f *File) isNew(content []byte) bool { return f.unsettled || !bytes.Equal(content, f.Seen) }
 
 // isSettled reports whether the content has been unchanged for long enough to be loaded.
 func (f *File) isSettled(content []byte, stable time.Duration) bool {

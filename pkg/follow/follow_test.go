@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -133,4 +134,48 @@ func TestWithdrawal(t *testing.T) {
 			t.Errorf("calls (-want +got):\n%s", diff)
 		}
 	})
+}
+
+// A generator can rewrite a file, with a new time in a comment, more often than the file may settle.
+func TestFileThatKeepsChanging(t *testing.T) {
+	t.Parallel()
+	for _, last := range []string{"old", "version 2", "new"} {
+		path := filepath.Join(t.TempDir(), "file")
+		synctest.Test(t, func(t *testing.T) {
+			var got []string
+			file := File{
+				Path: path, Seen: []byte("old"), Settle: emptySettleTime,
+				Use:      func(_ context.Context, content []byte) error { got = append(got, "use "+string(content)); return nil },
+				Withdraw: func(_ context.Context, content []byte, _ error) { got = append(got, "withdraw "+string(content)) },
+			}
+			writing, stop := context.WithTimeout(t.Context(), time.Minute)
+			go func() {
+				for version := 0; writing.Err() == nil; version++ {
+					if err := os.WriteFile(path, fmt.Append(nil, "version ", version), 0o600); err != nil {
+						t.Error(err)
+					}
+					sleep.For(writing, 3*time.Second+settleTime/3)
+				}
+			}()
+			synctest.Wait()
+			began := time.Now()
+			_, err := file.reload(t.Context())
+			if took := time.Since(began); err == nil || period+took > 15*time.Second {
+				t.Errorf("the reload ended after %s with %v, want an error within 15 s of a change", took, err)
+			}
+			stop()
+			synctest.Wait()
+
+			// Whatever the writer leaves ends the withdrawal, once it has settled.
+			require.NoError(t, os.WriteFile(path, []byte(last), 0o600))
+			began = time.Now()
+			_, err = file.reload(t.Context())
+			if took := time.Since(began); err != nil || took != file.Settle {
+				t.Errorf("%s: the next reload ended after %s with %v, want success after %s", last, took, err, file.Settle)
+			}
+			if diff := cmp.Diff([]string{"withdraw version 2", "use " + last}, got); diff != "" {
+				t.Errorf("%s: calls (-want +got):\n%s", last, diff)
+			}
+		})
+	}
 }
