@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# The namespace outlives an installation, because it has the CA keys and the volumes. It alone lacks the label app.kubernetes.io/name, by
+# The namespace outlives an installation, because it has the CA keys and the volumes. So it lacks the label app.kubernetes.io/name, by
 # which an uninstallation selects. Keep it in the kustomization: a tool that prunes would otherwise delete it.
 apiVersion: v1
 kind: Namespace

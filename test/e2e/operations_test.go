@@ -60,21 +60,24 @@ func restartRenamed(sh *shell) {
 }
 
 // deleteOverlay follows the manual, and checks that the namespace's volumes and Secrets stay until the namespace is deleted.
-func deleteOverlay(sh *shell, overlay, namespace string) {
-	local := strings.NewReplacer("overlays/renamed", "overlays/"+overlay, "pinnace-system", namespace)
+func deleteOverlay(sh *shell, overlay, base, namespace string) {
+	local := strings.NewReplacer("overlays/renamed", "overlays/"+overlay, "pinnace-system", namespace, "artifacts/aggregated", "artifacts/"+base)
 	sh.expectError(`kubectl delete --dry-run=server namespace `+namespace, "CA keys and volumes")
 	sh.preserves(`kubectl get secrets,persistentvolumeclaims -n `+namespace+uids, func() {
 		sh.run(local.Replace(sh.docs(aggregatedPage, "Uninstall", 1)))
 		sh.eventually(`kubectl get pods -o name -n `+namespace, "")
 	})
 	sh.run(local.Replace(sh.docs(aggregatedPage, "Uninstall", 2)))
+	sh.expect(`kubectl get --ignore-not-found -o name -k artifacts/overlays/`+overlay, "")
 }
 
-func uninstallStandalone(sh *shell) { deleteOverlay(sh, "standalone-nodeport", "pinnace-standalone") }
+func uninstallStandalone(sh *shell) {
+	deleteOverlay(sh, "standalone-nodeport", "standalone", "pinnace-standalone")
+}
 
 func uninstallOverlay(overlay string) func(*shell) {
 	return func(sh *shell) {
-		deleteOverlay(sh, overlay, "pinnace-system")
+		deleteOverlay(sh, overlay, "aggregated", "pinnace-system")
 		checkUninstalled(sh)
 	}
 }

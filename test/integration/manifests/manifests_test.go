@@ -181,8 +181,9 @@ func TestCluster(t *testing.T) {
 func checkAccepted(t *testing.T, k tools, dir string) {
 	workloads := 0
 	for _, object := range objects(t, k.install(t, dir)) {
-		if _, labeled := object.GetLabels()["app.kubernetes.io/name"]; labeled == (object.GetKind() == "Namespace") {
-			t.Errorf("%s %s: an uninstallation must select every object but the Namespace", object.GetKind(), object.GetName())
+		stays := object.GetKind() == "Namespace" || slices.Contains(object.GetFinalizers(), "pinnace.dev/protected")
+		if _, labeled := object.GetLabels()["app.kubernetes.io/name"]; labeled == stays {
+			t.Errorf("%s %s: an uninstallation must select every object but the Namespace and its policy", object.GetKind(), object.GetName())
 		}
 		pod := podOf(t, object)
 		if pod == nil {
