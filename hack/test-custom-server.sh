@@ -22,5 +22,5 @@ cp -R test/customserver/testdata/. go.mod go.sum "$work"
 cd "$work" || exit
 # The module's path lets its tests import internal/testing.
 go mod edit -module="$module/test/toys" -require="$module@v0.0.0" -replace="$module=$checkout"
-run go run "$module/cmd/registry-gen" --all --strict ./pkg/apis/...
+run go run "$module/cmd/registry-gen" --all ./pkg/apis/...
 run go test -vet=off -timeout=20m "$@" . -checkout="$checkout"

@@ -4,7 +4,7 @@
 // Command fleet is an API server for Ships.
 package main
 
-//go:generate go run github.com/pinnace-io/pinnace/cmd/registry-gen --all --strict ./pkg/apis/...
+//go:generate go run github.com/pinnace-io/pinnace/cmd/registry-gen --all ./pkg/apis/...
 
 import (
 	"context"

@@ -4,7 +4,7 @@
 // Command reports is an API server that keeps Reports in PostgreSQL.
 package main
 
-//go:generate go run github.com/pinnace-io/pinnace/cmd/registry-gen --all --strict ./pkg/apis/...
+//go:generate go run github.com/pinnace-io/pinnace/cmd/registry-gen --all ./pkg/apis/...
 
 import (
 	"context"

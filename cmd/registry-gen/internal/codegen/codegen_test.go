@@ -86,7 +86,7 @@ func TestProblemsHavePositions(t *testing.T) {
 			dir := newModule(t, name)
 			want, err := os.ReadFile(filepath.Join(dir, "want"))
 			require.NoError(t, err)
-			out, err := generate(t, dir, "--strict")
+			out, err := generate(t, dir)
 			if err == nil {
 				t.Error("registry-gen succeeded, want an error")
 			}
@@ -109,7 +109,7 @@ func TestProblemsHavePositions(t *testing.T) {
 }
 
 func TestLossyConversionFailsWithoutStrict(t *testing.T) {
-	out, err := generate(t, newModule(t, "lossy"))
+	out, err := generate(t, newModule(t, "lossy"), "--strict=false")
 	if err == nil || !strings.Contains(out, "conversion between v1 and v2 drops color") || strings.Contains(out, "warning:") {
 		t.Errorf("got %v, want an error about the dropped field:\n%s", err, out)
 	}

@@ -17,7 +17,7 @@ import (
 func TestExistingTypesAreServed(t *testing.T) {
 	require.Extended(t)
 	dir := newModule(t, "existing")
-	out, err := generate(t, dir)
+	out, err := generate(t, dir, "--strict=false")
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -53,7 +53,7 @@ func TestExistingTypesAreServed(t *testing.T) {
 func TestReservedNamesAreServed(t *testing.T) {
 	require.Extended(t)
 	dir := newModule(t, "names")
-	if out, err := generate(t, dir, "--strict"); err != nil {
+	if out, err := generate(t, dir); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	if out, err := goCommand(t, dir, "test", "-vet=off", "-ldflags=-s -w", "./..."); err != nil {

@@ -136,7 +136,7 @@ func (o *options) parse(args []string, stdout, stderr io.Writer) ([]string, erro
 	flags.BoolVar(&o.all, "all", false, "also run the Kubernetes generators: deep copy, defaults, conversion, validation, OpenAPI and clients")
 	flags.BoolVar(&o.openAPI, "openapi", false,
 		"instead of --all, for Go types that are complete: generate only OpenAPI, and the defaults of groups with +k8s:defaulter-gen")
-	flags.BoolVar(&o.strict, "strict", false, "treat warnings, such as a marker that has no effect, as errors")
+	flags.BoolVar(&o.strict, "strict", true, "with --all, fail for a marker or a rule that has no effect; if false, only warn")
 	flags.BoolVar(&o.verify, "verify", false, "list stale files instead of writing them, and exit with status 1 if there are any")
 	flags.BoolVar(&o.installOnly, "install-only", false, "generate only the install code, which does not require strategies")
 	flags.StringVar(&o.outputRoot, "output-root", "", "write to this `directory` instead of the module root")
