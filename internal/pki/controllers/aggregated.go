@@ -79,6 +79,7 @@ func NewAggregated(ctx context.Context, c AggregatedConfig) (*Controllers, error
 		return nil, err
 	}
 	pods := podsigner.Controller{Client: podClient, Signers: signers.current.Load, Roots: c.Authorities.Catalog.Roots, Changed: signers.subscribe()}
+	pods.RecordLifetime = signers.recordPodLifetime
 	pods.Service = types.NamespacedName{Namespace: c.Namespace, Name: c.Service}
 	authorities := cacontroller.Controller{PublishPodSigners: pods.Publish, Propagation: secretPropagation}
 	if !c.isTakeover() {

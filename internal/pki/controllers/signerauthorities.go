@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
@@ -226,10 +227,24 @@ func (s *signerLoader) Update(ctx context.Context, authority string, ring keyrin
 		return err
 	}
 	if err := s.store.Update(ctx, authority, ring); err != nil {
-		s.stale = true // the write may have succeeded despite the error
+		s.stale = s.stale || !isReadOnly(err) // the write may have succeeded despite the error
 		return err
 	}
 	return s.reloadCAs(ctx)
+}
+
+// isReadOnly reports whether a write was refused for lack of a permission, or because the Secret is immutable.
+func isReadOnly(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) }
+
+// recordPodLifetime lets pods start even if the CA's Secret is read-only, because no key of such a CA can be retired.
+func (s *signerLoader) recordPodLifetime(ctx context.Context, authority string, lifetime time.Duration) error {
+	err := cacontroller.PodLifetimes{Catalog: s.catalog, Store: s}.Record(ctx, authority, lifetime)
+	if isReadOnly(err) {
+		klog.FromContext(ctx).Error(err, "Cannot store the lifetime of pod certificates with the CA", "authority", authority)
+	} else if err != nil {
+		return fmt.Errorf("storing the lifetime of pod certificates with CA %q: %w", authority, err)
+	}
+	return nil
 }
 
 // reloadCAs reloads only the stored CAs, so that an invalid file of another CA cannot block a rotation. The caller

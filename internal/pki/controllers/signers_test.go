@@ -14,8 +14,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
@@ -47,6 +49,12 @@ func newAggregatedLoader(t *testing.T, host *fake.Clientset) *signerLoader {
 	}
 	require.NoError(t, loadPodSigner(t, loader, "first"))
 	return loader
+}
+
+func newPodSigner(host *fake.Clientset, loader *signerLoader) podsigner.Controller {
+	return podsigner.Controller{
+		Client: host, Signers: loader.current.Load, Roots: loader.catalog.Roots, Changed: loader.subscribe(), RecordLifetime: loader.recordPodLifetime,
+	}
 }
 
 func currentCA(loader *signerLoader) string {
@@ -170,7 +178,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 			return failing.Load() == action.GetVerb(), nil, errors.New("unavailable")
 		})
 		loader := newAggregatedLoader(t, host)
-		go podsigner.Controller{Client: host, Signers: loader.current.Load, Roots: loader.catalog.Roots, Changed: loader.subscribe()}.Run(ctx)
+		go newPodSigner(host, loader).Run(ctx)
 
 		for _, step := range []struct{ failing, log string }{
 			{"APIs", "podSigners need Kubernetes 1.37"},
@@ -201,4 +209,54 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestPodLifetimeIsStoredBeforeSigning(t *testing.T) {
+	type outcome struct {
+		Answered bool
+		Stored   time.Duration
+	}
+	for name, c := range map[string]struct {
+		writeErr error
+		want     outcome
+	}{
+		"writable":    {nil, outcome{true, 24 * time.Hour}},
+		"unavailable": {errors.New("unavailable"), outcome{}},
+		"read-only":   {apierrors.NewForbidden(corev1.Resource("secrets"), "pinnace-ca-first", errors.New("denied")), outcome{Answered: true}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, _ := capturingLogs(t)
+			host := fake.NewClientset(&certificatesv1.PodCertificateRequest{
+				ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
+			})
+			host.Resources = []*metav1.APIResourceList{{
+				GroupVersion: "certificates.k8s.io/v1", APIResources: []metav1.APIResource{{Name: "podcertificaterequests"}, {Name: "clustertrustbundles"}},
+			}}
+			// The Secret is as a user provides it.
+			secrets := host.CoreV1().Secrets("system")
+			newAggregatedLoader(t, host)
+			provided, err := secrets.Get(ctx, "pinnace-ca-first", metav1.GetOptions{})
+			require.NoError(t, err)
+			certificate := "# the pods' CA\n" + string(provided.Data[corev1.TLSCertKey])
+			provided.Data = map[string][]byte{corev1.TLSCertKey: []byte(certificate), corev1.TLSPrivateKeyKey: provided.Data[corev1.TLSPrivateKeyKey]}
+			_, err = secrets.Update(ctx, provided, metav1.UpdateOptions{})
+			require.NoError(t, err)
+			host.PrependReactor("patch", "secrets", func(clienttesting.Action) (bool, runtime.Object, error) { return c.writeErr != nil, nil, c.writeErr })
+
+			go newPodSigner(host, newAggregatedLoader(t, host)).Run(ctx)
+			settle()
+			request, err := host.CertificatesV1().PodCertificateRequests("shop").Get(ctx, "web", metav1.GetOptions{})
+			require.NoError(t, err)
+			secret, err := secrets.Get(ctx, provided.Name, metav1.GetOptions{})
+			require.NoError(t, err)
+			ring, err := casecrets.Decode(secret)
+			require.NoError(t, err)
+			if diff := cmp.Diff(c.want, outcome{len(request.Status.Conditions) > 0, ring.Active().Pods.Lifetime}); diff != "" {
+				t.Errorf("%s (-want +got):\n%s", name, diff)
+			}
+			if got := string(secret.Data[corev1.TLSCertKey]); got != certificate {
+				t.Errorf("%s: tls.crt has changed to %q", name, got)
+			}
+		})
+	}
 }

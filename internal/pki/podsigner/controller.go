@@ -49,6 +49,8 @@ type Controller struct {
 	Changed <-chan struct{}
 	// Roots returns the roots of an authority. There are several during a rotation.
 	Roots func(authority string) []*x509.Certificate
+	// RecordLifetime stores that an authority signs with a lifetime, so that its key is not retired before its certificates expire.
+	RecordLifetime func(ctx context.Context, authority string, lifetime time.Duration) error
 }
 
 // Run signs requests until ctx is done. Without pod signers it needs no permissions.
@@ -120,6 +122,11 @@ func (c Controller) serve(ctx context.Context, signer *signing.PodSigner, reques
 	logger := klog.FromContext(ctx).WithValues("signer", signer.Name())
 	ctx = klog.NewContext(ctx, logger)
 	if !retry(ctx, func(ctx context.Context) error { return c.publish(ctx, signer) }, signer.Name()) {
+		return
+	}
+	if !retry(ctx, func(ctx context.Context) error {
+		return c.RecordLifetime(ctx, signer.Authority(), signer.MaxDuration())
+	}, signer.Name()) {
 		return
 	}
 	logger.Info("Signing PodCertificateRequests", "clusterTrustBundle", bundleName(signer))

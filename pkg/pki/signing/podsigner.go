@@ -89,6 +89,9 @@ func (s *PodSigner) Name() string { return s.config.SignerName }
 // Authority returns the name of the CA that signs.
 func (s *PodSigner) Authority() string { return s.config.Authority }
 
+// MaxDuration returns the longest lifetime of the signer's certificates.
+func (s *PodSigner) MaxDuration() time.Duration { return s.config.MaxDuration.Duration }
+
 // TrustBundle returns the certificate that peers must trust, as PEM: the top of the CA's chain.
 func (s *PodSigner) TrustBundle() []byte { return userfile.EncodeCertificates(s.authority.Root()) }
 

@@ -23,6 +23,9 @@ func (a Authority) WithFiles(ca certgen.CA, atStartup bool, now time.Time) keyri
 		ca.Chain = chain
 	}
 	next, previous := keyring.Key{CA: ca, Phase: keyring.Active, Source: keyring.Files}, a.Ring.Active()
+	if known, found := a.Ring.Key(ca.ID()); found {
+		next.Pods = known.Pods
+	}
 	switch {
 	case previous.Equal(ca), slices.Contains(a.Ring.Former, ca.ID()):
 		return a.Ring

@@ -180,7 +180,7 @@ func (a Authority) keyFor(certificates []*x509.Certificate) (keyring.Key, error)
 		key, known := a.Ring.Key(request.ID())
 		key.Signer = request.Signer
 		if !known || key.Phase == keyring.Retiring {
-			key = keyring.Key{CA: key.CA, Phase: keyring.Pending}
+			key = keyring.Key{CA: key.CA, Phase: keyring.Pending, Pods: key.Pods}
 		}
 		return key, nil
 	}

@@ -53,9 +53,12 @@ func (r rotation) step() (next keyring.Ring, change string, err error) {
 	active := r.Ring.Active()
 	pending, staged := r.Ring.Pending()
 	imported := pending.Source == keyring.Imported
+	withPods, podsOutdated := r.outdatedPods()
 	switch {
 	case r.mustReplace():
 		return r.discardLeaked()
+	case podsOutdated:
+		return r.Ring.With(withPods), "Stored until when the pod certificates of a CA key may be valid", nil
 	case !r.Generated && staged && !imported:
 		return r.without(pending), "Discarded the new key of a CA that the server did not generate", nil
 	case !imported && (!r.Generated || r.expired()):
@@ -199,6 +202,9 @@ func (r rotation) nextPhaseTime(key keyring.Key) time.Time {
 	willSign := rotatesItself || key.Source == keyring.Imported
 	if willSign && key.Phase == keyring.Pending && !key.PublishedAt.IsZero() {
 		return r.switchTime(key)
+	}
+	if key.Phase == keyring.Retiring && !key.Forced {
+		return latest(key.RetireAt, key.Pods.Until)
 	}
 	return key.RetireAt
 }

@@ -63,12 +63,22 @@ type Key struct {
 	PublishedAt time.Time `json:"publishedAt,omitzero"`
 	// PublishFor is the delay between PublishedAt and the time when the key starts signing. It is nil in an automatic rotation.
 	PublishFor *time.Duration `json:"publishFor,omitempty"`
-	// RetireAt is when a Retiring key is removed. Unless Forced is set, the removal is postponed while an
-	// IssuedCertificate signed by the key is still valid, or can still renew itself.
+	// RetireAt is when a Retiring key is removed. Unless Forced is set, the removal is postponed while a pod
+	// certificate or an IssuedCertificate signed by the key is still valid, or can still renew itself.
 	RetireAt time.Time `json:"retireAt,omitzero"`
 	Forced   bool      `json:"forced,omitempty"`
 	// AllowLogins is true if the key's importer has accepted that its client certificates log in.
 	AllowLogins bool `json:"allowLogins,omitempty"`
+	// Pods stays with the key through every change of its phase or certificate.
+	Pods PodCertificates `json:"pods,omitzero"`
+}
+
+// PodCertificates bounds the expiry of the pod certificates that a key has signed.
+type PodCertificates struct {
+	// Lifetime is the longest with which the key may be signing them.
+	Lifetime time.Duration `json:"lifetime,omitempty"`
+	// Until is when the last one expires that it can have signed before Lifetime was last lowered.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // Ring is the state of one CA. Its methods never modify it.

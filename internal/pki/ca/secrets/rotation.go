@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -56,7 +57,16 @@ func (c secretContent) ring() (keyring.Ring, error) {
 	if err != nil {
 		return keyring.Ring{}, err
 	}
-	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
+	state := c.state
+	if stored, err := keyring.Unmarshal(state); err == nil && hasOnlyPods(stored) && !stored.Has(certid.Key(chain[0])) {
+		state = nil // otherwise the key that has overwritten it would pass for its successor, and no loss would be found
+	}
+	return keyring.Resolve(state, slices.Concat(chain, others), key)
+}
+
+// hasOnlyPods reports whether a CA signs for pods and has never changed its key. A user may have provided it.
+func hasOnlyPods(ring keyring.Ring) bool {
+	return len(ring.Keys) == 1 && len(ring.Former) == 0 && ring.Active().Pods != keyring.PodCertificates{}
 }
 
 // Decode returns the key ring in the Secret of a CA.
@@ -141,13 +151,18 @@ func (s *Store) Update(ctx context.Context, authority string, ring keyring.Ring)
 	if staged, found := s.stagedCAs[authority]; found && contentOf(secret).equal(staged) {
 		loaded = staged
 	}
-	if previous, err := loaded.ring(); err != nil || !contentOf(secret).equal(loaded) || previous.Revision != ring.Revision-1 || !ring.Supersedes(previous) {
+	previous, err := loaded.ring()
+	if err != nil || !contentOf(secret).equal(loaded) || previous.Revision != ring.Revision-1 || !ring.Supersedes(previous) {
 		return keyring.ErrConflict
 	}
 
 	data, err := Encode(ring)
 	if err != nil {
 		return err
+	}
+	if previous.Active().Equal(ring.Active().CA) { // a user may have provided these, in another encoding
+		delete(data, corev1.TLSCertKey)
+		delete(data, corev1.TLSPrivateKeyKey)
 	}
 	if err := patchSecret(ctx, s.secrets, name, secret.ResourceVersion, data); apierrors.IsConflict(err) {
 		return keyring.ErrConflict

@@ -207,3 +207,21 @@ func TestAPIErrors(t *testing.T) {
 		wantError(t, s.Update(t.Context(), "web", staged), want)
 	}
 }
+
+// A user who overwrites tls.crt and tls.key does not know that a pod signer has added rotation.json.
+func TestOverwrittenPodCAIsNoSuccessor(t *testing.T) {
+	s := newStore(fake.NewClientset())
+	ring := load(t, s)
+	key := ring.Active()
+	key.Pods.Lifetime = time.Hour
+	require.NoError(t, s.Update(t.Context(), "web", ring.With(key)))
+	other, err := generate()
+	require.NoError(t, err)
+	secret := getSecret(t, s)
+	secret.Data[corev1.TLSCertKey], secret.Data[corev1.TLSPrivateKeyKey] = other.Certificate, other.Key
+	overwritten, err := Decode(secret)
+	require.NoError(t, err)
+	if overwritten.HasOrHad(key.ID()) {
+		t.Error("the new CA counts the overwritten key as one of its own, which hides the loss")
+	}
+}
