@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/process/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -81,7 +82,7 @@ records, in the order of their names, each with an added field "state".`,
 type eachRecord func(visit func(*pkiv1alpha1.IssuedCertificate) error) error
 
 func (f *listFlags) run(ctx context.Context, c *clientCommand, _ []string) error {
-	for _, state := range []pkiv1alpha1.CertificateState{pkiv1alpha1.StateValid, pkiv1alpha1.StateExpired, pkiv1alpha1.StateRevoked, caclient.StateRetired} {
+	for _, state := range []pkiv1alpha1.CertificateState{pkiv1alpha1.StateValid, pkiv1alpha1.StateExpired, pkiv1alpha1.StateRevoked, certrecords.StateRetired} {
 		if strings.EqualFold(f.state, string(state)) {
 			f.filter.State = state
 		}
@@ -153,7 +154,7 @@ func (f *listFlags) printRecordsJSON(w io.Writer, each eachRecord, now time.Time
 	out, separator := bufio.NewWriter(w), start
 	err := each(func(record *pkiv1alpha1.IssuedCertificate) error {
 		record.ManagedFields = nil
-		text, err := json.MarshalIndent(item{record, f.filter.StateOf(record, now), f.renewals[record.Name]}, "    ", "  ")
+		text, err := json.MarshalIndent(item{record, f.filter.Issuers.StateOf(record, now), f.renewals[record.Name]}, "    ", "  ")
 		if err == nil {
 			_, err = fmt.Fprintf(out, "%s\n    %s", separator, printable.JSON(string(text)))
 		}
@@ -187,7 +188,7 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 		}
 		cells := []string{
 			spec.SerialNumber, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, spec.Requester, expires,
-			string(f.filter.StateOf(record, now)),
+			string(f.filter.Issuers.StateOf(record, now)),
 		}
 		if showRenewals {
 			renewal := f.renewals[record.Name]

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/util/cert"
 
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -123,14 +124,10 @@ func (b Bundles) Missing(signer string) error {
 func RootOf(chain, roots []*x509.Certificate) *x509.Certificate {
 	for _, certificate := range chain {
 		for _, root := range roots {
-			if signed(root, certificate) {
+			if certrecords.Signed(root, certificate) {
 				return root
 			}
 		}
 	}
 	return nil
-}
-
-func signed(parent, child *x509.Certificate) bool {
-	return parent.CheckSignature(child.SignatureAlgorithm, child.RawTBSCertificate, child.Signature) == nil
 }

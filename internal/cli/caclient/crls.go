@@ -52,14 +52,14 @@ func (a Authorities) KeyCRLs(ctx context.Context, name string) ([]KeyCRL, error)
 		if err != nil {
 			return nil, fmt.Errorf("a CRL of CA %s is invalid: %w", name, err)
 		}
-		crls = append(crls, describeCRL(crl, issuersOf(*authority)))
+		crls = append(crls, describeCRL(crl, certrecords.IssuersOf(*authority)))
 	}
 	return crls, nil
 }
 
-func describeCRL(crl *x509.RevocationList, issuers IssuerSet) KeyCRL {
+func describeCRL(crl *x509.RevocationList, issuers certrecords.IssuerSet) KeyCRL {
 	result := KeyCRL{KeyID: certid.Hash(fmt.Append(nil, crl.RawIssuer, crl.AuthorityKeyId)), DER: crl.Raw}
-	for _, key := range issuers.find(certrecords.Name(crl.RawIssuer), func() []byte { return crl.AuthorityKeyId }) {
+	for _, key := range issuers.Find(certrecords.Name(crl.RawIssuer), func() []byte { return crl.AuthorityKeyId }) {
 		result.KeyID = key.ID
 		if roots, _, err := userfile.Certificates([]byte(key.Root)); err == nil && certid.Key(roots[0]) != key.ID {
 			result.Root = roots[0].Subject.String()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
@@ -60,8 +61,8 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (result CutOff, 
 
 func (r Removal) hasSigned(certificate *x509.Certificate) bool {
 	return slices.ContainsFunc(r.Removed, func(key pkiv1alpha1.AuthorityKey) bool {
-		chain := ChainOf(key)
-		return len(chain) > 0 && signed(chain[0], certificate)
+		chain := certrecords.ChainOf(key)
+		return len(chain) > 0 && certrecords.Signed(chain[0], certificate)
 	})
 }
 
@@ -109,19 +110,19 @@ func (a *Authorities) certificatesCutOff(ctx context.Context, plan Removal) (map
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	now, machines, issuers := time.Now(), map[string]string{}, issuersOf(*plan.CertificateAuthority)
+	now, machines, issuers := time.Now(), map[string]string{}, certrecords.IssuersOf(*plan.CertificateAuthority)
 	filter, renewed := Filter{Issuers: keys.Issuers()}, sets.New[string]()
 	err = EachRecord(ctx, a.pki, filter, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
 		inGrace := keys.isInGracePeriod(record, now) && len(filter.Issuers.OfRecord(record)) > 0
-		if isListener(record) || (!inGrace && filter.StateOf(record, now) != pkiv1alpha1.StateValid) {
+		if isListener(record) || (!inGrace && filter.Issuers.StateOf(record, now) != pkiv1alpha1.StateValid) {
 			return nil
 		}
 		if spec.SelfRenewal != nil {
 			renewed.Insert(spec.SelfRenewal.Renews)
 		}
 		name, renews := cmp.Or(append(spec.SubjectAltNames, spec.Subject)...), spec.SelfRenewal != nil
-		removed := issuers.OfRecord(record).has(plan.RemovedIDs()...)
+		removed := issuers.OfRecord(record).Has(plan.RemovedIDs()...)
 		switch {
 		case removed && inGrace:
 			machines[record.Name] = name + ": its certificate is from the previous key, and has expired but is in its grace period"

@@ -91,14 +91,14 @@ func (g *Group) WatchKeys(ctx context.Context, keys Keys) (watch.Interface, erro
 }
 
 // Issuers returns the keys of all CAs.
-func (k Keys) Issuers() IssuerSet { return issuersOf(k.list.Items...) }
+func (k Keys) Issuers() certrecords.IssuerSet { return certrecords.IssuersOf(k.list.Items...) }
 
 // IsRetiring reports whether the key that signed a certificate no longer signs, or does so with another key identifier.
 func (k Keys) IsRetiring(certificate *x509.Certificate) bool {
 	issuers := k.Issuers()
-	found := issuers.find(certrecords.Name(certificate.RawIssuer), func() []byte { return certificate.AuthorityKeyId })
+	found := issuers.Find(certrecords.Name(certificate.RawIssuer), func() []byte { return certificate.AuthorityKeyId })
 	if len(found) == 0 {
-		return len(issuers.findBySignature(certificate)) > 0
+		return len(issuers.FindBySignature(certificate)) > 0
 	}
 	return found.IsRetiring()
 }

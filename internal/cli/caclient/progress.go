@@ -14,6 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -30,7 +31,7 @@ type Progress struct {
 // Progress reads all records to count the machines of a CA.
 func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.CertificateAuthority) (p Progress, _ error) {
 	newest := slices.Concat(KeyIDs(authority, pkiv1alpha1.KeyPending), KeyIDs(authority, pkiv1alpha1.KeyActive))
-	issuers := issuersOf(*authority)
+	issuers := certrecords.IssuersOf(*authority)
 	type certificate struct {
 		key          string
 		issued       time.Time
@@ -39,7 +40,7 @@ func (a *Authorities) Progress(ctx context.Context, authority *pkiv1alpha1.Certi
 	now, latest := time.Now(), map[string]certificate{}
 	err := EachRecord(ctx, a.pki, Filter{}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		keys := issuers.OfRecord(record)
-		moved, fromCA := keys.has(cmp.Or(newest...)), len(keys) > 0
+		moved, fromCA := keys.Has(cmp.Or(newest...)), len(keys) > 0
 		series, state := record.Name, record.State(now)
 		if record.Spec.SelfRenewal != nil {
 			series = record.Spec.SelfRenewal.Origin

@@ -17,7 +17,6 @@ import (
 	"golang.org/x/net/idna"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apiserver/pkg/authentication/user"
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
@@ -43,29 +42,17 @@ type Filter struct {
 	Since time.Duration
 	// ExpiresWithin is the maximum remaining lifetime of a certificate. Expired certificates do not match.
 	ExpiresWithin time.Duration
-	// Issuers are the server's CA keys. If the list is empty, no certificate is reported as StateRetired.
-	Issuers IssuerSet
+	// Issuers are the server's CA keys. If the list is empty, no certificate is reported as Retired.
+	Issuers certrecords.IssuerSet
 }
 
-// StateRetired is the state of an otherwise valid certificate whose issuing CA key has been removed from the server.
-const StateRetired pkiv1alpha1.CertificateState = "Retired"
-
 // Issuers returns the server's CA keys, or none if the user may not list them.
-func Issuers(ctx context.Context, pki pkiclient.Interface) (IssuerSet, error) {
+func Issuers(ctx context.Context, pki pkiclient.Interface) (certrecords.IssuerSet, error) {
 	keys, err := ReadKeys(ctx, pki)
 	if apierrors.IsForbidden(err) {
 		return nil, nil
 	}
 	return keys.Issuers(), err
-}
-
-// StateOf returns the state of an IssuedCertificate at the given time. The result can be StateRetired.
-func (f Filter) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
-	state := record.State(now)
-	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(f.Issuers) > 0 && len(f.Issuers.OfRecord(record)) == 0 {
-		return StateRetired
-	}
-	return state
 }
 
 func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bool {
@@ -79,7 +66,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 		(!f.Native || spec.Request.Native) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
 		(f.CommonName == "" || f.CommonName == commonNameOf(record)) &&
-		(f.State == "" || f.State == f.StateOf(record, now)) &&
+		(f.State == "" || f.State == f.Issuers.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
 		(f.ExpiresWithin == 0 || (left >= 0 && left <= f.ExpiresWithin))
 }

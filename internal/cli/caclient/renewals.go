@@ -16,6 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
@@ -40,14 +41,14 @@ type replacesFunc func(later, previous issuance) bool
 func findRenewals(
 	ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, replaces replacesFunc,
 ) (map[string]Renewal, error) {
-	if filter.State == StateRetired {
+	if filter.State == certrecords.StateRetired {
 		filter.Issuers = nil
 	}
 	byNames := map[string][]issuance{}
 	err := EachRecord(ctx, pki, Filter{Signer: filter.Signer, Name: filter.Name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
 		names := certid.Hash(fmt.Appendf(nil, "%q %q %q", spec.SignerName, spec.Subject, slices.Sorted(slices.Values(spec.SubjectAltNames))))
-		byNames[names] = append(byNames[names], newIssuance(record, filter.StateOf(record, now)))
+		byNames[names] = append(byNames[names], newIssuance(record, filter.Issuers.StateOf(record, now)))
 		return nil
 	})
 	renewals := map[string]Renewal{}

@@ -42,7 +42,7 @@ func CountRequested(ctx context.Context, pki pkiclient.Interface, user string) (
 		}
 		series := record.Spec.SelfRenewal
 		switch {
-		case filter.StateOf(record, now) == pkiv1alpha1.StateValid:
+		case filter.Issuers.StateOf(record, now) == pkiv1alpha1.StateValid:
 			valid++
 			if series != nil {
 				current.Insert(series.Origin)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signername"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -52,7 +53,7 @@ func (c *Client) SignerCRLs(ctx context.Context, signer string) (trust SignerTru
 		}
 		if isSettled(authority, roots, crls) || time.Now().After(deadline) {
 			for _, key := range authority.Status.Keys {
-				trust.Intermediates = append(trust.Intermediates, ChainOf(key)...)
+				trust.Intermediates = append(trust.Intermediates, certrecords.ChainOf(key)...)
 			}
 			trust.Roots, trust.CRLs = roots, crls
 			return trust, nil
@@ -99,7 +100,7 @@ func isSettled(authority *pkiv1alpha1.CertificateAuthority, roots []*x509.Certif
 	return len(crls) == len(authority.Status.Keys) &&
 		!slices.ContainsFunc(own, func(root *x509.Certificate) bool { return !slices.ContainsFunc(roots, root.Equal) }) &&
 		!slices.ContainsFunc(crls, func(crl *x509.RevocationList) bool {
-			id := describeCRL(crl, issuersOf(*authority)).KeyID
+			id := describeCRL(crl, certrecords.IssuersOf(*authority)).KeyID
 			isKey := slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.ID == id })
 			return !isKey || time.Now().Before(crl.ThisUpdate)
 		})

@@ -1,18 +1,23 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package caclient
+package records
 
 import (
 	"bytes"
 	"crypto/x509"
 	"slices"
+	"time"
+
+	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
+
+// StateRetired is the state of an otherwise valid certificate whose issuing CA key has been removed from the server.
+const StateRetired pkiv1alpha1.CertificateState = "Retired"
 
 // Issuer is a CA key that can be recognized in certificates and CRLs.
 type Issuer struct {
@@ -31,13 +36,8 @@ func ChainOf(key pkiv1alpha1.AuthorityKey) []*x509.Certificate {
 	return chain
 }
 
-// IsIntermediate reports whether another CA has certified a key.
-func IsIntermediate(key pkiv1alpha1.AuthorityKey) bool {
-	chain := ChainOf(key)
-	return len(chain) > 0 && (certid.Key(chain[0]) != key.ID || certgen.CA{Chain: chain}.IsIntermediate())
-}
-
-func issuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) {
+// IssuersOf returns the keys in the status of CAs.
+func IssuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) {
 	for _, authority := range authorities {
 		for _, key := range authority.Status.Keys {
 			issuer := Issuer{AuthorityKey: key}
@@ -51,8 +51,8 @@ func issuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) 
 	return set
 }
 
-// find returns the keys that match an issuer name and an authority key identifier. Several CAs can share a key.
-func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet) {
+// Find returns the keys that match an issuer name and an authority key identifier. Several CAs can share a key.
+func (s IssuerSet) Find(name string, identifier func() []byte) (found IssuerSet) {
 	for _, issuer := range s {
 		if issuer.Subject != name {
 			continue
@@ -67,10 +67,10 @@ func (s IssuerSet) find(name string, identifier func() []byte) (found IssuerSet)
 	return found
 }
 
-// findBySignature also finds a key whose certificate has got another key identifier. It is slower than find.
-func (s IssuerSet) findBySignature(certificate *x509.Certificate) (found IssuerSet) {
+// FindBySignature also finds a key whose certificate has got another key identifier. It is slower than Find.
+func (s IssuerSet) FindBySignature(certificate *x509.Certificate) (found IssuerSet) {
 	for _, issuer := range s {
-		if ca := issuer.certificate; ca != nil && bytes.Equal(ca.RawSubject, certificate.RawIssuer) && signed(ca, certificate) {
+		if ca := issuer.certificate; ca != nil && bytes.Equal(ca.RawSubject, certificate.RawIssuer) && Signed(ca, certificate) {
 			found = append(found, issuer)
 		}
 	}
@@ -80,19 +80,29 @@ func (s IssuerSet) findBySignature(certificate *x509.Certificate) (found IssuerS
 // OfRecord returns the keys that may have signed the certificate of a record.
 func (s IssuerSet) OfRecord(record *pkiv1alpha1.IssuedCertificate) IssuerSet {
 	var certificate *x509.Certificate // parsed only if the name is not enough
-	found := s.find(record.Spec.Issuer, func() []byte {
+	found := s.Find(record.Spec.Issuer, func() []byte {
 		if certificate, _ = x509.ParseCertificate(record.Spec.Certificate); certificate != nil {
 			return certificate.AuthorityKeyId
 		}
 		return nil
 	})
 	if len(found) == 0 && certificate != nil {
-		return s.findBySignature(certificate)
+		return s.FindBySignature(certificate)
 	}
 	return found
 }
 
-func (s IssuerSet) has(ids ...string) bool {
+// StateOf returns the state of a record at the given time. It can be StateRetired, unless the set is empty.
+func (s IssuerSet) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
+	state := record.State(now)
+	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(s) > 0 && len(s.OfRecord(record)) == 0 {
+		return StateRetired
+	}
+	return state
+}
+
+// Has reports whether the set has any of the key IDs.
+func (s IssuerSet) Has(ids ...string) bool {
 	return slices.ContainsFunc(s, func(issuer Issuer) bool { return slices.Contains(ids, issuer.ID) })
 }
 
@@ -102,4 +112,9 @@ func (s IssuerSet) IsRetiring() bool {
 		return slices.ContainsFunc(s, func(issuer Issuer) bool { return issuer.Phase == phase })
 	}
 	return in(pkiv1alpha1.KeyRetiring) && !in(pkiv1alpha1.KeyActive)
+}
+
+// Signed reports whether the key of parent has signed child.
+func Signed(parent, child *x509.Certificate) bool {
+	return parent.CheckSignature(child.SignatureAlgorithm, child.RawTBSCertificate, child.Signature) == nil
 }
