@@ -7,17 +7,11 @@ import (
 	"bytes"
 	"crypto/x509"
 	"slices"
-	"time"
-
-	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
-
-// StateRetired is the state of an otherwise valid certificate whose issuing CA key has been removed from the server.
-const StateRetired pkiv1alpha1.CertificateState = "Retired"
 
 // Issuer is a CA key that can be recognized in certificates and CRLs.
 type Issuer struct {
@@ -25,6 +19,12 @@ type Issuer struct {
 	// certificate is the key's own, if known. Successive intermediates can have the same subject, and so can a lost root and its
 	// replacement.
 	certificate *x509.Certificate
+	// others are the identifiers that differ from the certificate's.
+	others *identifiers
+}
+
+func newIssuer(key pkiv1alpha1.AuthorityKey, certificate *x509.Certificate) Issuer {
+	return Issuer{AuthorityKey: key, certificate: certificate, others: &identifiers{signed: map[string]bool{}}}
 }
 
 // IssuerSet finds the CA key that has signed something.
@@ -40,7 +40,7 @@ func ChainOf(key pkiv1alpha1.AuthorityKey) []*x509.Certificate {
 func IssuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) {
 	for _, authority := range authorities {
 		for _, key := range authority.Status.Keys {
-			issuer := Issuer{AuthorityKey: key}
+			issuer := newIssuer(key, nil)
 			// The status of an older server lacks the intermediates.
 			if chain := ChainOf(key); len(chain) > 0 && certid.Key(chain[0]) == key.ID {
 				issuer.certificate = chain[0]
@@ -90,15 +90,6 @@ func (s IssuerSet) OfRecord(record *pkiv1alpha1.IssuedCertificate) IssuerSet {
 		return s.FindBySignature(certificate)
 	}
 	return found
-}
-
-// StateOf returns the state of a record at the given time. It can be StateRetired, unless the set is empty.
-func (s IssuerSet) StateOf(record *pkiv1alpha1.IssuedCertificate, now time.Time) pkiv1alpha1.CertificateState {
-	state := record.State(now)
-	if state == pkiv1alpha1.StateValid && record.Spec.IssuedBy == user.APIServerUser && len(s) > 0 && len(s.OfRecord(record)) == 0 {
-		return StateRetired
-	}
-	return state
 }
 
 // Has reports whether the set has any of the key IDs.

@@ -68,6 +68,12 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		}
 		open(c.Etcd, options)
 	}
+	tables := &certrecords.Tables{CAs: s.catalog.Certificates, Clock: c.Clock}
+	for _, name := range []string{etcdkeys.Records, etcdkeys.Records + "/status"} {
+		if storage[name] != nil {
+			storage[name] = tables.Endpoint(storage[name])
+		}
+	}
 	s.authorities = authorities
 	s.checker.Authorities, _ = authorities.(rest.Lister)
 	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)

@@ -73,3 +73,20 @@ func (s signingServer) testCARotation(t *testing.T) {
 		t.Errorf("issuer = %s, want devices-ca-2", issuer)
 	}
 }
+
+// testRetiredState replaces the CA "devices", and reads the State of a certificate as kubectl does.
+func (s signingServer) testRetiredState(t *testing.T) {
+	t.Helper()
+	const authority = renamedPKI + "/certificateauthorities/devices"
+	block, _ := pem.Decode(decodeBase64(t, awaitText(t, s.server, s.request(t, "example.com/device"), "status.certificate", "").text("status.certificate")))
+	leaf, err := x509.ParseCertificate(block.Bytes)
+	require.NoError(t, err)
+	table := call{path: fmt.Sprintf("%s/issuedcertificates/%x", renamedPKI, leaf.SerialNumber.Bytes()), accept: "application/json;as=Table;v=v1;g=meta.k8s.io"}
+	state := func() string { return mustSend(t, s.server, table).text("rows.0.cells.6") }
+	if got := state(); got != "Valid" {
+		t.Errorf("state = %s, want Valid", got)
+	}
+	key := mustSend(t, s.server, call{path: authority}).text("status.keys.0.id")
+	mustSend(t, s.server, merge(authority, `{spec: {replaceKeyIDs: ["`+key+`"]}}`))
+	require.Until(t, "the state Retired", func() bool { return state() == "Retired" })
+}

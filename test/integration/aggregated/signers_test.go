@@ -211,6 +211,7 @@ podSigners:
 		}
 	})
 	t.Run("rotates its CAs", s.testCARotation)
+	t.Run("shows the certificates of a replaced CA as Retired", s.testRetiredState)
 }
 
 // requestPodCertificate creates a node and a pod, requests a minimum-lifetime certificate as the kubelet, and returns its path.

@@ -5,11 +5,15 @@ package pki
 
 import (
 	"bytes"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -73,4 +77,33 @@ func TestOneCommandAcceptsALostKeyFile(t *testing.T) {
 			s.start(t)
 		})
 	}
+}
+
+// tableStates returns the column State of a table of IssuedCertificates, by name.
+func (s server) tableStates(t *testing.T, path ...string) map[string]string {
+	t.Helper()
+	body, err := s.pki.RESTClient().Get().Resource("issuedcertificates").Suffix(path...).
+		SetHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io").DoRaw(t.Context())
+	require.NoError(t, err)
+	var table metav1.Table
+	require.NoError(t, json.Unmarshal(body, &table))
+	column := slices.IndexFunc(table.ColumnDefinitions, func(c metav1.TableColumnDefinition) bool { return c.Name == "State" })
+	states := map[string]string{}
+	for _, row := range table.Rows {
+		states[row.Cells[0].(string)] = row.Cells[column].(string)
+	}
+	return states
+}
+
+func TestTableShowsRetiredCertificates(t *testing.T) {
+	t.Parallel()
+	s := startRestorableServer(t)
+	login, old := s.issue(t, loginSigner, "ada"), s.issue(t, servingSigner, "old")
+	require.NoError(t, ts.DiffError(map[string]string{old.serial(): "Valid", login.serial(): "Valid"}, s.tableStates(t)))
+
+	s.succeeds(t, "ca replace pinnace-serving")
+	renewed := s.issue(t, servingSigner, "new")
+	require.NoError(t, ts.DiffError(map[string]string{old.serial(): "Retired", login.serial(): "Valid", renewed.serial(): "Valid"}, s.tableStates(t)))
+	require.NoError(t, ts.DiffError(map[string]string{old.serial(): "Retired"}, s.tableStates(t, old.serial())))
+	require.NoError(t, ts.DiffError(map[string]string{old.serial(): "Retired"}, s.tableStates(t, old.serial(), "status")))
 }

@@ -156,6 +156,23 @@ func (c *Catalog) Roots(name string) []*x509.Certificate {
 	return authority.Ring.Roots()
 }
 
+// Certificates returns the certificate of each key of each CA. It returns none until the signers are loaded, or while a CA
+// is suspended, because a key that is missing from the list would pass for retired.
+func (c *Catalog) Certificates() (certificates []*x509.Certificate) {
+	if c.described.Load() == nil {
+		return nil
+	}
+	for _, authority := range c.All() {
+		if authority.Suspended != nil {
+			return nil
+		}
+		for _, key := range authority.Ring.Keys {
+			certificates = append(certificates, key.Certificate())
+		}
+	}
+	return certificates
+}
+
 // Issuer returns the CA and the key that signed a certificate. Keys that were retired or replaced are not found.
 func (c *Catalog) Issuer(certificate *x509.Certificate) (authority string, _ keyring.Key, found bool) {
 	for _, authority := range c.All() {

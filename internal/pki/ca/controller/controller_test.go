@@ -220,3 +220,16 @@ func TestReplacedIntermediateIsReportedAsMissing(t *testing.T) {
 		}
 	}
 }
+
+func TestCatalogListsAllCertificatesOrNone(t *testing.T) {
+	f := newFixture(t)
+	catalog := &Catalog{Own: f.Catalog.Own}
+	counts := []int{len(catalog.Certificates())}
+	catalog.Set(f.config, f.rings)
+	counts = append(counts, len(catalog.Certificates()))
+	catalog.SetSuspended(f.config, nil, map[string]error{"web": errors.New("its key is lost")})
+	counts = append(counts, len(catalog.Certificates()))
+	if diff := cmp.Diff([]int{0, 2, 0}, counts); diff != "" {
+		t.Errorf("certificates before loading, after it, and with a suspended CA (-want +got):\n%s", diff)
+	}
+}

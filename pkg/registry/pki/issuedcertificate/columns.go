@@ -18,6 +18,9 @@ import (
 
 const maxShownSANs = 3
 
+// StateColumn is the index of the column State. A record does not show that it is Retired, so the server sets that afterwards.
+const StateColumn = 6
+
 // Columns defines the table columns of IssuedCertificates.
 type Columns struct{ clock clock.PassiveClock }
 
@@ -33,7 +36,7 @@ func (Columns) Definitions() []metav1.TableColumnDefinition {
 		{Name: "Signer", Type: "string", Description: "The signer that the CSR named."},
 		{Name: "Requester", Type: "string", Description: "The user who created the CSR."},
 		{Name: "Expires", Type: "string", Description: "When the certificate expires."},
-		{Name: "State", Type: "string", Description: "Valid, Expired or Revoked."},
+		{Name: "State", Type: "string", Description: "Valid, Expired, Revoked, or Retired if the server no longer has the CA key."},
 		{Name: "Age", Type: "string", Description: "The time since issuance."},
 		{Name: "Issuer", Type: "string", Priority: 1, Description: "The issuer's name in RFC 4514 form."},
 		{Name: "CSR", Type: "string", Priority: 1, Description: "The name of the CSR, followed by (native) if it is in the host cluster."},
