@@ -188,6 +188,33 @@ func TestUnknownKeyNeedsBothLosses(t *testing.T) {
 	require.NoError(t, s.withCredential(admin).login(t.Context()))
 }
 
+// From the first rotation on, rotation.json names a CA's key. That must not make a key that overwrites it look like its successor.
+func TestOverwrittenKeyIsNoSuccessor(t *testing.T) {
+	t.Parallel()
+	for authority, dir := range map[string]string{"pinnace": "pki", "pinnace-serving": servingDir} {
+		t.Run(authority, func(t *testing.T) {
+			t.Parallel()
+			other := startRestorableServer(t)
+			other.kill(t)
+			s := startRestorableServer(t)
+			s.patchAuthority(t, authority, `{"rotateKeyID":%q,"publishFor":"1h"}`, s.awaitKeys(t, authority, active)[0].ID)
+			s.awaitKeys(t, authority, active, pending)
+			s.kill(t)
+			for _, name := range []string{"ca.crt", "ca.key"} {
+				require.NoError(t, os.WriteFile(filepath.Join(s.dir, dir, name), readFile(t, other.dir, filepath.Join(dir, name)), 0o600))
+			}
+			for range 2 {
+				s.wantNoStart(t, "--keys --database")
+			}
+			s.run(t, "accept-loss", "--keys", "--database")
+			for range 2 {
+				s.start(t)
+				s.kill(t)
+			}
+		})
+	}
+}
+
 func TestMissingKeyIsNoticedWithoutItsRecord(t *testing.T) {
 	t.Parallel()
 	for _, way := range []string{"restore", "accepted loss of the database"} {

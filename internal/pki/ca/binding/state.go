@@ -47,7 +47,7 @@ func (s *State) CheckKey(authority string, ring keyring.Ring) error {
 	switch id := s.stored.Authorities[authority]; {
 	case len(ring.Keys) == 0:
 		return s.keyLost(authority, "is missing", "generate a new CA, which its clients do not trust yet,", "--keys")
-	case id != anyKey && !ring.HasOrHad(id):
+	case id != anyKey && (!ring.HasOrHad(id) || id == ring.Overwritten):
 		return s.keyLost(authority, "has another or an earlier key than "+id+", and this database may lack its revocations",
 			"use that key, which can make revoked certificates valid again,", "--keys --database")
 	}

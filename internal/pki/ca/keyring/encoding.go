@@ -133,6 +133,7 @@ func Resolve(state []byte, chain []*x509.Certificate, signer crypto.Signer) (Rin
 		}
 	}
 	fresh.Revision, fresh.Former, fresh.Replacement = ring.Revision+1, ring.Former, ring.Replacement
+	fresh.Overwritten = ring.Active().ID()
 	for _, key := range ring.Keys {
 		fresh.Former = append(fresh.Former, key.ID())
 	}

@@ -98,6 +98,8 @@ type Ring struct {
 	// Former holds the IDs of removed keys. RemovedAt is when a key was last removed.
 	Former    []string  `json:"former,omitempty"`
 	RemovedAt time.Time `json:"removedAt,omitzero"`
+	// Overwritten is the ID of the key in Former that a user has overwritten with the Active one, if that was found on loading.
+	Overwritten string `json:"-"`
 	// Keys are ordered by age. Exactly one is Active, and at most one is Pending.
 	Keys []Key `json:"-"`
 	// Request is the key that waits for its certificate, or nil. It is not trusted yet.

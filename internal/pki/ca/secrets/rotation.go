@@ -17,7 +17,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
@@ -57,16 +56,7 @@ func (c secretContent) ring() (keyring.Ring, error) {
 	if err != nil {
 		return keyring.Ring{}, err
 	}
-	state := c.state
-	if stored, err := keyring.Unmarshal(state); err == nil && hasOnlyPods(stored) && !stored.Has(certid.Key(chain[0])) {
-		state = nil // otherwise the key that has overwritten it would pass for its successor, and no loss would be found
-	}
-	return keyring.Resolve(state, slices.Concat(chain, others), key)
-}
-
-// hasOnlyPods reports whether a CA signs for pods and has never changed its key. A user may have provided it.
-func hasOnlyPods(ring keyring.Ring) bool {
-	return len(ring.Keys) == 1 && len(ring.Former) == 0 && ring.Active().Pods != keyring.PodCertificates{}
+	return keyring.Resolve(c.state, slices.Concat(chain, others), key)
 }
 
 // Decode returns the key ring in the Secret of a CA.

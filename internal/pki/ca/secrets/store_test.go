@@ -221,7 +221,7 @@ func TestOverwrittenPodCAIsNoSuccessor(t *testing.T) {
 	secret.Data[corev1.TLSCertKey], secret.Data[corev1.TLSPrivateKeyKey] = other.Certificate, other.Key
 	overwritten, err := Decode(secret)
 	require.NoError(t, err)
-	if overwritten.HasOrHad(key.ID()) {
-		t.Error("the new CA counts the overwritten key as one of its own, which hides the loss")
+	if overwritten.Overwritten != key.ID() {
+		t.Error("the new CA does not name the overwritten key, which hides the loss")
 	}
 }
