@@ -146,7 +146,15 @@ func (c *busyCluster) burstOfEachGroup(t *testing.T, client rest.Interface, requ
 		if list := mustSend(t, c.config, call{path: collection}); strings.Count(string(list.raw), `"metadata":{"name":"`+prefix) != burstSize {
 			t.Errorf("%s lacks objects of the burst", collection)
 		}
-		mustSend(t, c.config, call{method: http.MethodDelete, path: collection})
+		// On a busy machine, one request's time is not enough for the whole collection. The next one deletes the rest.
+		var deleted reply
+		require.Until(t, "a deletion within the request's time", func() bool {
+			deleted = send(t, c.config, call{method: http.MethodDelete, path: collection})
+			return deleted.code != http.StatusGatewayTimeout
+		})
+		if deleted.code != http.StatusOK {
+			t.Fatalf("deleting %s: %d: %s", collection, deleted.code, deleted.raw)
+		}
 		c.objects.await(t, collection+"?limit=1", "the deletion", func(a reply) bool { return a.code == http.StatusOK && a.field("items.0") == nil })
 	}
 }
