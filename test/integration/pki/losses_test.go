@@ -53,6 +53,14 @@ func (s *restorableServer) exchange(t *testing.T, name, other string) (putBack f
 	}
 }
 
+// overwriteKey copies the certificate and the key of another server's CA, but leaves rotation.json.
+func (s *restorableServer) overwriteKey(t *testing.T, dir string, other *restorableServer) {
+	t.Helper()
+	for _, name := range []string{"ca.crt", "ca.key"} {
+		require.NoError(t, os.WriteFile(filepath.Join(s.dir, dir, name), readFile(t, other.dir, dir, name), 0o600))
+	}
+}
+
 func (s *restorableServer) revokeAdmin(t *testing.T) credential {
 	t.Helper()
 	admin := newCredential(t, readFile(t, s.dir, "pki/admin.crt"), readFile(t, s.dir, "pki/admin.key"))
@@ -200,9 +208,7 @@ func TestOverwrittenKeyIsNoSuccessor(t *testing.T) {
 			s.patchAuthority(t, authority, `{"rotateKeyID":%q,"publishFor":"1h"}`, s.awaitKeys(t, authority, active)[0].ID)
 			s.awaitKeys(t, authority, active, pending)
 			s.kill(t)
-			for _, name := range []string{"ca.crt", "ca.key"} {
-				require.NoError(t, os.WriteFile(filepath.Join(s.dir, dir, name), readFile(t, other.dir, filepath.Join(dir, name)), 0o600))
-			}
+			s.overwriteKey(t, dir, other)
 			for range 2 {
 				s.wantNoStart(t, "--keys --database")
 			}
@@ -212,6 +218,33 @@ func TestOverwrittenKeyIsNoSuccessor(t *testing.T) {
 				s.kill(t)
 			}
 		})
+	}
+}
+
+func TestOverwrittenKeyStaysOutOfEtcd(t *testing.T) {
+	t.Parallel()
+	other := startRestorableServer(t)
+	other.kill(t)
+	s := startRestorableServer(t, etcdFlag(ts.StartEtcd(t)))
+	s.kill(t)
+	// A new replica gets the CA from etcd.
+	sharedCA := func() []byte {
+		replica := s.newReplica(t)
+		replica.start(t)
+		replica.kill(t)
+		return readFile(t, replica.dir, servingDir, "ca.crt")
+	}
+	want := readFile(t, s.dir, servingDir, "ca.crt")
+	s.overwriteKey(t, servingDir, other)
+	s.wantNoStart(t, "--keys --database")
+	if !bytes.Equal(sharedCA(), want) {
+		t.Fatal("a replica that did not start has replaced the key of the others")
+	}
+
+	s.run(t, "accept-loss", "--keys", "--database")
+	s.start(t)
+	if !bytes.Equal(sharedCA(), readFile(t, other.dir, servingDir, "ca.crt")) {
+		t.Error("the accepted key has not reached the other replicas")
 	}
 }
 

@@ -54,6 +54,10 @@ func (a *Authorities) Find(ctx context.Context, authority string) (_ keyring.Rin
 	if err := a.Prepare(ctx, authority); err != nil || !a.manager.rings.dir(authority).HasKey() {
 		return keyring.Ring{}, false, err
 	}
+	// Ring would share such a key with the other replicas, before the caller has checked that the loss was accepted.
+	if ring, _, err := a.manager.rings.dir(authority).Load(ctx); err == nil && ring.Overwritten != "" {
+		return ring, true, nil
+	}
 	ring, err := a.Ring(ctx, authority)
 	return ring, err == nil, err
 }
