@@ -62,6 +62,9 @@ func (r Ring) IsAhead(peer Ring) bool {
 	if key, ok := peer.Key(r.Active().ID()); ok && key.Phase == Retiring {
 		return false
 	}
+	if peer.Revision == 0 && peer.Active().NotAfter().After(r.Active().NotAfter()) && peer.Active().ID() == r.Active().ID() {
+		return false // a user has provided the key again, with a renewed certificate
+	}
 	return r.Supersedes(peer)
 }
 

@@ -122,6 +122,18 @@ func TestMerge(t *testing.T) {
 	}
 }
 
+// A user who renews the certificate of a provided CA may recreate its Secret, without the state.
+func TestRenewedCertificateIsAhead(t *testing.T) {
+	first := newRing(t)
+	stored, renewed := first.With(first.Active()), *first.Active().Certificate()
+	renewed.NotAfter = renewed.NotAfter.Add(time.Hour)
+	recreated, err := New([]*x509.Certificate{&renewed}, first.Active().Signer)
+	require.NoError(t, err)
+	if stored.IsAhead(recreated) || !stored.IsAhead(first) {
+		t.Errorf("ahead of the renewed certificate: %t, of the same one: %t; want false, true", stored.IsAhead(recreated), stored.IsAhead(first))
+	}
+}
+
 func TestSalvage(t *testing.T) {
 	dir, rings := Dir(t.TempDir()), rotate(t)
 	require.NoError(t, dir.Save(t.Context(), rings[2]))
