@@ -10,7 +10,6 @@ import (
 	"maps"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 
@@ -58,7 +57,7 @@ func (s *signerLoader) providedRing(
 	// Earlier releases kept no copy, so being unable to start one must not stop the server.
 	optional := files.External() == nil && inUse.Ring.Active().Source != keyring.Files
 	switch {
-	case optional && (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || errors.Is(err, errOtherCA)):
+	case optional && (isReadOnly(err) || errors.Is(err, errOtherCA)):
 		if needsCopy && changed && !s.starting {
 			klog.FromContext(ctx).Error(err, "Cannot keep a copy of an intermediate CA", "authority", authority.Name)
 		}

@@ -233,8 +233,10 @@ func (s *signerLoader) Update(ctx context.Context, authority string, ring keyrin
 	return s.reloadCAs(ctx)
 }
 
-// isReadOnly reports whether a write was refused for lack of a permission, or because the Secret is immutable.
-func isReadOnly(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) }
+// isReadOnly reports whether a write was refused for lack of a permission, by admission, or because the Secret is immutable.
+func isReadOnly(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+}
 
 // recordPodLifetime lets pods start even if the CA's Secret is read-only, because no key of such a CA can be retired.
 func (s *signerLoader) recordPodLifetime(ctx context.Context, authority string, lifetime time.Duration) error {

@@ -223,6 +223,7 @@ func TestPodLifetimeIsStoredBeforeSigning(t *testing.T) {
 		"writable":    {nil, outcome{true, 24 * time.Hour}},
 		"unavailable": {errors.New("unavailable"), outcome{}},
 		"read-only":   {apierrors.NewForbidden(corev1.Resource("secrets"), "pinnace-ca-first", errors.New("denied")), outcome{Answered: true}},
+		"webhook":     {apierrors.NewBadRequest("denied"), outcome{Answered: true}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, _ := capturingLogs(t)
