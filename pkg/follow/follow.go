@@ -105,9 +105,9 @@ func (f *File) reload(ctx context.Context) (changed bool, err error) {
 // empty and then partial.
 func (f *File) read(ctx context.Context) ([]byte, error) {
 	content, err := userfile.Read(f.Path)
-	deadline := time.Now().Add(settleTimeout)
-	for stable := time.Duration(0); f.isNew(content) && !f.isSettled(content, stable); stable += settleTime {
-		if !time.Now().Before(deadline) {
+	began := time.Now()
+	for changed := began; f.isNew(content) && !f.isSettled(content, time.Since(changed)); {
+		if time.Since(began) >= settleTimeout {
 			return content, errUnsettled
 		}
 		if !sleep.For(ctx, settleTime) {
@@ -116,7 +116,7 @@ func (f *File) read(ctx context.Context) ([]byte, error) {
 		before := content
 		content, err = userfile.Read(f.Path)
 		if !bytes.Equal(content, before) {
-			stable = -settleTime // restart the wait
+			changed = time.Now()
 		}
 	}
 	return content, err
