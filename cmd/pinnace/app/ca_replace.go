@@ -210,7 +210,7 @@ func keptKey(plan caclient.Removal) *pkiv1alpha1.AuthorityKey {
 func errProvided(authority *pkiv1alpha1.CertificateAuthority) error {
 	if authority.Name == signers.OwnAuthority {
 		return fmt.Errorf("CA %s was not replaced, because you provided it: stop all replicas, replace or remove ca.crt and ca.key in <data-dir>/pki, "+
-			"remove serving.* and admin.* there, start them, and run this command again", authority.Name)
+			`remove serving.* and admin.* there, run "pinnace accept-loss --keys --database", start them, and run this command again`, authority.Name)
 	}
 	return fmt.Errorf("CA %s was not replaced, because you provided it: if its key has leaked, give it a new key and certificate, "+
 		"run this command again, and have its issuer revoke the previous certificate", authority.Name)

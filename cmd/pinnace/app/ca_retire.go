@@ -25,7 +25,7 @@ intermediate loses its CRL and its renewals, but only its issuer can revoke it.
 
 Without --force, the command changes nothing while a previous key is in use, and
 names what it would cut off: each valid certificate that has not been renewed,
-pods until their signer's maxDuration has passed, and machines that may not have
+pods whose certificates may still be valid, and machines that may not have
 the new root of the server or its ACME listener. --dry-run shows the same, and
 how many machines have moved. It fails where the real command would.`,
 		Example: `  pinnace ca retire pinnace-serving --dry-run

@@ -71,7 +71,7 @@ func (a Authority) renewalAdvice() string {
 	case a.FromFiles():
 		return "replace its files"
 	case a.Name == signers.OwnAuthority:
-		return "replace ca.crt and ca.key in the data directory"
+		return `replace ca.crt in the data directory, and for a new ca.key also run "pinnace accept-loss --keys --database"`
 	}
 	return fmt.Sprintf(`run "pinnace ca csr %s", and import the certificate for that CSR`, a.Name)
 }
