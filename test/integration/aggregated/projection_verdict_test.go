@@ -5,7 +5,9 @@ package aggregated
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -64,17 +66,32 @@ func (d daemonSetRef) expectVerdict(ds *appsv1.DaemonSet, want kstatus.Status) {
 // record watches d. The result returns each version of d that was stored before its deletion, and waits for that deletion.
 func (d daemonSetRef) record() func() []*appsv1.DaemonSet {
 	d.t.Helper()
-	response := open(d.t, d.cluster.admin, call{path: d.collection() + "?watch=true&fieldSelector=metadata.name=" + d.name})
-	d.t.Cleanup(func() { _ = response.Body.Close() })
+	selected := d.collection() + "?fieldSelector=metadata.name=" + d.name
+	watchFrom := func(version string) *json.Decoder {
+		response := open(d.t, d.cluster.admin, call{path: selected + "&watch=true&resourceVersion=" + version})
+		d.t.Cleanup(func() { _ = response.Body.Close() })
+		return json.NewDecoder(response.Body)
+	}
+	last := d.do(call{path: selected}).text("metadata.resourceVersion")
+	events := watchFrom(last)
 	return func() (versions []*appsv1.DaemonSet) {
-		events := json.NewDecoder(response.Body)
 		for {
 			var event metav1.WatchEvent
-			require.NoError(d.t, events.Decode(&event))
-			if event.Type == "DELETED" {
-				return versions
+			err := events.Decode(&event)
+			// A server may end a watch at any time, such as one that falls behind on a busy machine.
+			if errors.Is(err, io.EOF) {
+				events = watchFrom(last)
+				continue
 			}
-			versions = append(versions, d.decode(reply{raw: event.Object.Raw}))
+			require.NoError(d.t, err)
+			switch event.Type {
+			case "DELETED":
+				return versions
+			case "ERROR":
+				d.t.Fatalf("the watch failed: %s", event.Object.Raw)
+			}
+			version := d.decode(reply{raw: event.Object.Raw})
+			versions, last = append(versions, version), version.ResourceVersion
 		}
 	}
 }
