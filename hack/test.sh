@@ -30,10 +30,10 @@ covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...
 longest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./test/... ./internal/testing/parity)
 # ACME, grants and issuance work only inside a server, so the gate also counts these tests, which run one in their process.
 in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
-# These tests run last, one package at a time. Their largest requests take about a second of CPU time each, and beside
-# the other tests they can exceed the server's fixed timeout.
-alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes)$'
-alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset})
+# These tests run last, one package at a time. Their requests take much CPU time, or must keep succeeding during a fault,
+# and beside the other tests they can exceed the servers' fixed timeouts.
+alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes|LargeCollection|SingleFailures)$'
+alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset,aggregated})
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {

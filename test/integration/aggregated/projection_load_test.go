@@ -21,7 +21,6 @@ import (
 func (c *projectionCluster) testLoad(t *testing.T) {
 	c.runAll(t, map[string]func(*testing.T, daemonSetRef){"burst": testBurstBehindWebhook})
 	c.runAll(t, map[string]func(*testing.T, daemonSetRef){"churn": testDeletionsDuringStatusChanges})
-	c.runAll(t, map[string]func(*testing.T, daemonSetRef){"large": testLargeCollection})
 }
 
 // forEach calls do for count sources whose names start with d's, with all at once or with a few workers.
@@ -94,8 +93,15 @@ func testDeletionsDuringStatusChanges(t *testing.T, source daemonSetRef) {
 	}
 }
 
-func testLargeCollection(t *testing.T, source daemonSetRef) {
+// One request deletes the collection within the server's fixed timeout, so this test is not parallel.
+func TestLargeCollection(t *testing.T) {
 	require.FullRun(t)
+	c := startProjectionCluster(t)
+	c.serve(t, enableProjection)
+	c.startControllers(t)
+	source := c.source(t, "large")
 	source.forEach(600, 8, func(d daemonSetRef) { d.createPodless(source.name) })
+	began := time.Now()
 	source.deleteGroup()
+	t.Log("the deletion took", time.Since(began))
 }
