@@ -5,8 +5,13 @@ steps:
 - files: {ds.yaml: {base: daemonset}}
 - name: there is one
   run: kubectl create -f ds.yaml
-- name: restart twice, in different seconds
-  run: kubectl rollout restart ds/x; sleep 1; kubectl rollout restart ds/x
+- name: restart until two fall into one second
+  run: |
+    for i in {1..40}; do
+      kubectl rollout restart ds/x >out 2>err || break
+      good="$(cat out)"
+    done
+    echo "$good"; cat err
 - name: both generations were raised by the same number
   run: |
     kubectl get ds x -o jsonpath='{.metadata.generation} {.metadata.annotations.deprecated\.daemonset\.template\.generation}' | { read a b; [ $a = $b ] && [ $a -gt 1 ] && echo yes; }
