@@ -38,6 +38,24 @@ type controller struct {
 	confirmedCopies sync.Map
 	// failures maps each source whose copy could not be written in its last sync to a failure.
 	failures sync.Map
+	// unstoredRecords maps each source whose last sync could not store its record to a recordUpdate. Without it, the next sync would
+	// take this leader's write for a direct change and write the copy again, which mutating admission can turn into a restart.
+	unstoredRecords sync.Map
+}
+
+// recordUpdate is a record that should have replaced the stored one.
+type recordUpdate struct{ stored, next record }
+
+// latestRecord returns a source's stored record, or the one that this leader could not store in its place.
+func (c *controller) latestRecord(name cache.ObjectName, stored record) record {
+	value, _ := c.unstoredRecords.Load(name)
+	update, found := value.(recordUpdate)
+	// An authorized change of the annotations says nothing about the copy.
+	update.stored.Annotations, update.next.Annotations = stored.Annotations, stored.Annotations
+	if found && update.stored == stored {
+		return update.next
+	}
+	return stored
 }
 
 type failure struct {
@@ -75,6 +93,7 @@ func (p *Projector) Run(ctx context.Context) {
 		err := c.sync(ctx, name)
 		if err == nil {
 			c.failures.Delete(name)
+			c.unstoredRecords.Delete(name)
 		}
 		return err
 	})

@@ -36,6 +36,7 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		c.confirmedCopies.Delete(name)
 		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
 	}
+	r = c.latestRecord(name, r)
 	confirmed, _ := c.confirmedCopies.Load(name)
 	planned, err := c.planCopy(ctx, source, r, confirmed == r.CopyUID)
 	if err != nil {
@@ -98,11 +99,13 @@ func (c *controller) project(ctx context.Context, source *appsv1.DaemonSet, plan
 	if err := c.key.sign(desired, r); err != nil {
 		return err
 	}
-	if err := c.report(ctx, source, desired, c.synced(source, native, r)); err != nil {
-		return err
+	name := cache.MetaObjectToName(source)
+	c.confirmedCopies.Store(name, native.UID)
+	if err = c.report(ctx, source, desired, c.synced(source, native, r)); err != nil {
+		stored, _ := c.key.verify(source)
+		c.unstoredRecords.Store(name, recordUpdate{stored: stored, next: r})
 	}
-	c.confirmedCopies.Store(cache.MetaObjectToName(source), native.UID)
-	return nil
+	return err
 }
 
 func (c *controller) storeRecord(ctx context.Context, source *appsv1.DaemonSet, r record) error {

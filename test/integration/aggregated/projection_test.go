@@ -9,10 +9,14 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	admissionv1 "k8s.io/api/admission/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -39,6 +43,7 @@ func TestProjection(t *testing.T) {
 			"conflict":           testCopyNameConflict,
 			"selector":           testAdoptingOtherSelector,
 			"mutated-copy":       testMutatedCopy,
+			"mutated-raced":      testSourceChangedDuringCopyWrite,
 			"mutated-once":       testCopyMutatedOnCreate,
 			"owned":              testAdoptingOwnedDaemonSet,
 			"mutated-source":     testMutatedSource,
@@ -247,6 +252,28 @@ func testMutatedCopy(_ *testing.T, source daemonSetRef) {
 	source.resync()
 	source.awaitRollout()
 	source.native().expect("agent:1", 2) // any extra write by Pinnace would have incremented the generation
+}
+
+// The controller records a write of the copy afterwards, which fails if the source has changed meanwhile.
+func testSourceChangedDuringCopyWrite(t *testing.T, source daemonSetRef) {
+	native := source.native()
+	native.awaitPolicy("minReadySeconds")
+	var races atomic.Int32
+	var armed atomic.Bool
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if !*request.DryRun && strings.HasSuffix(request.UserInfo.Username, ":pinnace") && armed.Swap(false) {
+			source.expectSuccess(source.patchCall("/status", fmt.Sprintf("{status: {collisionCount: %d}}", races.Add(1))))
+		}
+		return 0, nil
+	})
+	for i, write := range []call{source.createCall(""), source.imageCall("agent:2")} {
+		armed.Store(true)
+		source.do(write)
+		if got := source.awaitRollout().Status.CollisionCount; got == nil || int(*got) != i+1 {
+			t.Fatalf("the source was not changed during write %d of the copy", i+1)
+		}
+		native.expect(fmt.Sprint("agent:", i+1), int64(i+1))
+	}
 }
 
 func testCopyMutatedOnCreate(_ *testing.T, source daemonSetRef) {

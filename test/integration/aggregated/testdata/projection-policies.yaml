@@ -8,7 +8,7 @@ metadata: {name: mutated-copy}
 spec:
   matchConstraints:
     resourceRules:
-    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-copy, mutated-guarded], operations: [CREATE, UPDATE]}
+    - {apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], resourceNames: [mutated-copy, mutated-guarded, mutated-raced], operations: [CREATE, UPDATE]}
   reinvocationPolicy: Never
   mutations:
   - patchType: JSONPatch
