@@ -4,18 +4,23 @@
 package aggregated
 
 import (
-	"encoding/json"
-	"errors"
+	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
+	"golang.org/x/sync/errgroup"
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/tools/cache"
+	watchtools "k8s.io/client-go/tools/watch"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -64,35 +69,40 @@ func (d daemonSetRef) expectVerdict(ds *appsv1.DaemonSet, want kstatus.Status) {
 }
 
 // record watches d. The result returns each version of d that was stored before its deletion, and waits for that deletion.
+// A server that is briefly unready ends its watches, so the watch is read all the time and resumed while its version is recent.
 func (d daemonSetRef) record() func() []*appsv1.DaemonSet {
-	d.t.Helper()
-	selected := d.collection() + "?fieldSelector=metadata.name=" + d.name
-	watchFrom := func(version string) *json.Decoder {
-		response := open(d.t, d.cluster.admin, call{path: selected + "&watch=true&resourceVersion=" + version})
-		d.t.Cleanup(func() { _ = response.Body.Close() })
-		return json.NewDecoder(response.Body)
-	}
-	last := d.do(call{path: selected}).text("metadata.resourceVersion")
-	events := watchFrom(last)
-	return func() (versions []*appsv1.DaemonSet) {
-		for {
-			var event metav1.WatchEvent
-			err := events.Decode(&event)
-			// A server may end a watch at any time, such as one that falls behind on a busy machine.
-			if errors.Is(err, io.EOF) {
-				events = watchFrom(last)
-				continue
+	t := d.t
+	t.Helper()
+	client, err := dynamic.NewForConfig(d.cluster.admin)
+	require.NoError(t, err)
+	// The events of the other DaemonSets keep the version recent, so there is no selector.
+	collection := client.Resource(schema.GroupVersionResource{Group: d.group, Version: "v1", Resource: "daemonsets"}).Namespace(d.namespace)
+	start := d.do(call{path: d.collection() + "?limit=1"}).text("metadata.resourceVersion")
+	var versions []*appsv1.DaemonSet
+	ctx, cancel := context.WithCancel(t.Context())
+	var watching errgroup.Group
+	watching.Go(func() error {
+		defer cancel()
+		_, err := watchtools.Until(ctx, start, &cache.ListWatch{WatchFuncWithContext: collection.Watch}, func(event watch.Event) (bool, error) {
+			if event.Type == watch.Error {
+				return false, apierrors.FromObject(event.Object)
 			}
-			require.NoError(d.t, err)
-			switch event.Type {
-			case "DELETED":
-				return versions
-			case "ERROR":
-				d.t.Fatalf("the watch failed: %s", event.Object.Raw)
+			object := event.Object.(*unstructured.Unstructured)
+			if selected := object.GetName() == d.name; !selected || event.Type == watch.Deleted {
+				return selected, nil
 			}
-			version := d.decode(reply{raw: event.Object.Raw})
-			versions, last = append(versions, version), version.ResourceVersion
+			versions = append(versions, &appsv1.DaemonSet{})
+			return false, runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, versions[len(versions)-1])
+		})
+		return err
+	})
+	return func() []*appsv1.DaemonSet {
+		t.Helper()
+		defer time.AfterFunc(require.Timeout, cancel).Stop()
+		if err := watching.Wait(); err != nil {
+			t.Fatalf("watching %s until its deletion: %v", d.path(), err)
 		}
+		return versions
 	}
 }
 
