@@ -76,6 +76,10 @@ func testRefusedPods(c client) {
 	c.must("POST", "/api/v1/namespaces", "metadata: {name: limited}")
 	c.must("POST", sets, replicated("a", 1, container+", serviceAccountName: missing"))
 	c.await("GET", sets+"/a", "", `serviceaccount \"missing\" not found`)
+	// A new quota misses an object that the controllers have not cached yet. They restore only one that they have cached.
+	const rootCA = namespace + "configmaps/kube-root-ca.crt"
+	c.await("PATCH", rootCA, "data: {ca.crt: edited}", `"ca.crt":"edited"`)
+	c.await("GET", rootCA, "", "BEGIN CERTIFICATE")
 	c.must("POST", namespace+"resourcequotas", `{metadata: {name: q}, spec: {hard: {pods: "1", count/configmaps: "5"}}}`)
 	c.await("GET", namespace+"resourcequotas/q", "", `"used":{"count/configmaps":"1","pods":"0"}`)
 	c.must("POST", sets, replicated("b", 3, container))
