@@ -5,13 +5,24 @@ steps:
 - files: {ds.yaml: {base: daemonset}}
 - name: there is one
   run: kubectl create -f ds.yaml
-- name: restart until two fall into one second
+- name: restart
+  run: kubectl rollout restart ds/x
+# One DaemonSet was restarted in each second of this minute, so that a slow kubectl hits one too, unless the minute ends first.
+- name: restart within the second of the last restart
   run: |
-    for i in {1..40}; do
-      kubectl rollout restart ds/x >out 2>err || break
-      good="$(cat out)"
+    for attempt in 1 2 3 4 5; do
+      minute=$(date -u +%FT%H:%M)
+      for second in {0..5}{0..9}; do
+        echo "---"
+        echo "apiVersion: apps/v1"
+        echo "kind: DaemonSet"
+        echo "metadata: {name: at-$attempt-$second, labels: {attempt: a$attempt}}"
+        echo "spec: {selector: {matchLabels: {app: at}}, template: {spec: {containers: [{name: c, image: i}]},"
+        echo "  metadata: {labels: {app: at}, annotations: {kubectl.kubernetes.io/restartedAt: '$minute:${second}Z'}}}}"
+      done | kubectl create --validate=false -f - >out
+      TZ=UTC kubectl rollout restart ds -l attempt=a$attempt >out 2>err || break
     done
-    echo "$good"; cat err
+    sed 's/at-[0-9-]*/NAME/g' err | grep -o 'failed to create patch for NAME: [a-z, ]*another' | uniq
 - name: both generations were raised by the same number
   run: |
     kubectl get ds x -o jsonpath='{.metadata.generation} {.metadata.annotations.deprecated\.daemonset\.template\.generation}' | { read a b; [ $a = $b ] && [ $a -gt 1 ] && echo yes; }
