@@ -37,15 +37,16 @@ alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset,aggregated}
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {
-  local name=$1 hide=none jobs=$((cpus + 2)) parallel=$((cpus + 2))
+  local name=$1 hide=none jobs=$((cpus + 1)) parallel=$((cpus + 2))
   shift
   [[ $mode == quick ]] && hide=skipped
   # The detector slows a server's startup severalfold. With too many at once, they would miss their deadlines.
-  [[ $name == race ]] && jobs=$((cpus + 1)) parallel=$cpus
+  [[ $name == race ]] && parallel=$cpus
   [[ $name == alone ]] && jobs=1
   # The detector needs cgo, which the Makefile turns off.
   [[ " $* " != *' -race '* ]] || local -x CGO_ENABLED=1
-  # Many tests wait for timers, so one package per CPU would leave the CPUs idle. "make verify" runs go vet.
+  # Many tests wait for timers, so one package per CPU would leave the CPUs idle. With many more, servers miss the
+  # deadlines of their readiness checks and Leases. "make verify" runs go vet.
   # The informational logs of servers would hide a failure's message. The results file has them.
   "$gotestsum" --format=pkgname --format-hide-empty-pkg --format-icons=text --hide-summary="$hide" --jsonfile="$results/$name.json" -- \
     -vet=off -timeout=45m -p="$jobs" -parallel="$parallel" "$@" | grep --line-buffered -avE '^I[0-9]{4} [0-9:.]+ ' || status=1

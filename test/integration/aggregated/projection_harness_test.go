@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -208,11 +209,17 @@ func (c *projectionCluster) deleteNamespace(t *testing.T, name string) {
 }
 
 // runAll runs subtests concurrently, and passes each a Pinnace DaemonSet with the subtest's name. The subtests mostly wait, so it
-// uses goroutines instead of t.Parallel, which -parallel would limit.
+// uses goroutines instead of t.Parallel, which shares -parallel with the other tests. With all of them at once, their polling
+// would starve the servers.
 func (c *projectionCluster) runAll(t *testing.T, tests map[string]func(*testing.T, daemonSetRef)) {
 	var wg sync.WaitGroup
+	slots := make(chan struct{}, 4*runtime.GOMAXPROCS(0))
 	for name, test := range tests {
-		wg.Go(func() { t.Run(name, func(t *testing.T) { test(t, c.source(t, name)) }) })
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			t.Run(name, func(t *testing.T) { test(t, c.source(t, name)) })
+		})
 	}
 	wg.Wait()
 }
