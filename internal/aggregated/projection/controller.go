@@ -38,8 +38,8 @@ type controller struct {
 	confirmedCopies sync.Map
 	// failures maps each source whose copy could not be written in its last sync to a failure.
 	failures sync.Map
-	// unstoredRecords maps each source whose last sync could not store its record to a recordUpdate. Without it, the next sync would
-	// take this leader's write for a direct change and write the copy again, which mutating admission can turn into a restart.
+	// unstoredRecords maps each source whose record could not be stored to a recordUpdate. Without it, the next sync would take
+	// this leader's write for a direct change and write the copy again, which mutating admission can turn into a restart.
 	unstoredRecords sync.Map
 }
 
@@ -93,10 +93,15 @@ func (p *Projector) Run(ctx context.Context) {
 		err := c.sync(ctx, name)
 		if err == nil {
 			c.failures.Delete(name)
-			c.unstoredRecords.Delete(name)
 		}
 		return err
 	})
+}
+
+// forgetCopy drops what this leader knows of a copy that it may no longer write.
+func (c *controller) forgetCopy(name cache.ObjectName) {
+	c.confirmedCopies.Delete(name)
+	c.unstoredRecords.Delete(name)
 }
 
 func (c *controller) sourceChanged(source metav1.Object) {

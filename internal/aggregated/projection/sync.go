@@ -24,16 +24,16 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	case err != nil:
 		return err
 	case source == nil:
-		c.confirmedCopies.Delete(name)
+		c.forgetCopy(name)
 		return c.reportMissingSource(ctx, name)
 	case source.DeletionTimestamp != nil:
-		c.confirmedCopies.Delete(name)
+		c.forgetCopy(name)
 		return c.finalize(ctx, source)
 	}
 
 	r, valid := c.key.verify(source)
 	if !valid {
-		c.confirmedCopies.Delete(name)
+		c.forgetCopy(name)
 		return c.report(ctx, source, source.DeepCopy(), c.notAuthorized(source))
 	}
 	r = c.latestRecord(name, r)
@@ -50,7 +50,7 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		return c.project(ctx, source, planned)
 	}
 	if o.stalled {
-		c.confirmedCopies.Delete(name)
+		c.forgetCopy(name)
 	}
 	return c.report(ctx, source, source.DeepCopy(), *o)
 }
@@ -101,11 +101,13 @@ func (c *controller) project(ctx context.Context, source *appsv1.DaemonSet, plan
 	}
 	name := cache.MetaObjectToName(source)
 	c.confirmedCopies.Store(name, native.UID)
-	if err = c.report(ctx, source, desired, c.synced(source, native, r)); err != nil {
+	if err := c.report(ctx, source, desired, c.synced(source, native, r)); err != nil {
 		stored, _ := c.key.verify(source)
 		c.unstoredRecords.Store(name, recordUpdate{stored: stored, next: r})
+		return err
 	}
-	return err
+	c.unstoredRecords.Delete(name)
+	return nil
 }
 
 func (c *controller) storeRecord(ctx context.Context, source *appsv1.DaemonSet, r record) error {
