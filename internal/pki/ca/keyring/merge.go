@@ -62,10 +62,13 @@ func (r Ring) IsAhead(peer Ring) bool {
 	if key, ok := peer.Key(r.Active().ID()); ok && key.Phase == Retiring {
 		return false
 	}
-	if peer.Revision == 0 && peer.Active().NotAfter().After(r.Active().NotAfter()) && peer.Active().ID() == r.Active().ID() {
-		return false // a user has provided the key again, with a renewed certificate
-	}
-	return r.Supersedes(peer)
+	// A user who provides a key again with a renewed certificate starts its revisions anew.
+	return !peer.Active().renews(r.Active()) && r.Supersedes(peer)
+}
+
+// renews reports whether k is the same key as other, with a certificate that was issued no earlier and lasts longer.
+func (k Key) renews(other Key) bool {
+	return k.ID() == other.ID() && k.NotAfter().After(other.NotAfter()) && !k.Certificate().NotBefore.Before(other.Certificate().NotBefore)
 }
 
 // Merged returns r combined with a related ring, the peer. Keys that the peer has removed are dropped. Active and Retiring keys

@@ -129,8 +129,22 @@ func TestRenewedCertificateIsAhead(t *testing.T) {
 	renewed.NotAfter = renewed.NotAfter.Add(time.Hour)
 	recreated, err := New([]*x509.Certificate{&renewed}, first.Active().Signer)
 	require.NoError(t, err)
-	if stored.IsAhead(recreated) || !stored.IsAhead(first) {
-		t.Errorf("ahead of the renewed certificate: %t, of the same one: %t; want false, true", stored.IsAhead(recreated), stored.IsAhead(first))
+	longer := renewed
+	longer.NotBefore = longer.NotBefore.Add(-time.Hour)
+	earlier, err := New([]*x509.Certificate{&longer}, first.Active().Signer)
+	require.NoError(t, err)
+	for name, test := range map[string]struct {
+		peer Ring
+		want bool
+	}{
+		"the renewed certificate":                  {recreated, false},
+		"the renewed certificate, once it is used": {recreated.With(recreated.Active()), false},
+		"the same certificate":                     {first, true},
+		"an earlier certificate that lasts longer": {earlier, true},
+	} {
+		if got := stored.With(stored.Active()).IsAhead(test.peer); got != test.want {
+			t.Errorf("ahead of %s: %t, want %t", name, got, test.want)
+		}
 	}
 }
 
