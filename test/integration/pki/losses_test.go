@@ -221,6 +221,30 @@ func TestOverwrittenKeyIsNoSuccessor(t *testing.T) {
 	}
 }
 
+// A restore keeps a key that a user has swapped in, perhaps after a leak, so the error must name the step before it.
+func TestRestoreAfterOverwrittenKey(t *testing.T) {
+	t.Parallel()
+	other := startRestorableServer(t)
+	other.kill(t)
+	s := startRestorableServer(t)
+	s.patchAuthority(t, "pinnace", `{"rotateKeyID":%q,"publishFor":"1h"}`, s.awaitKeys(t, "pinnace", active)[0].ID)
+	s.awaitKeys(t, "pinnace", active, pending)
+	archive := s.backUp(t)
+	for _, dir := range []string{"pki", servingDir} { // with and without rotation.json
+		s.kill(t)
+		want := readFile(t, s.dir, dir, "ca.crt")
+		s.overwriteKey(t, dir, other)
+		_, output := ts.RunFailing(t, append([]string{"standalone", "--secure-port=0", "--data-dir=" + s.dir}, s.args...)...)
+		wantMessages(t, output, `move the present key away and run "pinnace restore"`)
+		s.moveAway(t, dir+"/ca.key")
+		s.run(t, "restore", archive, "--overwrite")
+		s.start(t)
+		if !bytes.Equal(readFile(t, s.dir, dir, "ca.crt"), want) {
+			t.Errorf("%s lacks the backup's CA", dir)
+		}
+	}
+}
+
 func TestOverwrittenKeyStaysOutOfEtcd(t *testing.T) {
 	t.Parallel()
 	other := startRestorableServer(t)

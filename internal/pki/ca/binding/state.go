@@ -46,15 +46,17 @@ func (s *State) CheckKey(authority string, ring keyring.Ring) error {
 	}
 	switch id := s.stored.Authorities[authority]; {
 	case len(ring.Keys) == 0:
-		return s.keyLost(authority, "is missing", "generate a new CA, which its clients do not trust yet,", "--keys")
+		return s.keyLost(authority, "is missing", "run", "generate a new CA, which its clients do not trust yet,", "--keys")
 	case id != anyKey && (!ring.HasOrHad(id) || id == ring.Overwritten):
+		// A restore keeps a key that a user has put in place, because the one in the backup may have leaked.
 		return s.keyLost(authority, "has another or an earlier key than "+id+", and this database may lack its revocations",
+			"move the present key away and run",
 			"use that key, which can make revoked certificates valid again,", "--keys --database")
 	}
 	return nil
 }
 
-func (s *State) keyLost(authority, problem, effect, flags string) error {
+func (s *State) keyLost(authority, problem, restore, effect, flags string) error {
 	place, source := "pki/authorities/"+authority+"/ca.key in the data directory", "put it back"
 	switch {
 	case s.binding.Service != "":
@@ -62,8 +64,8 @@ func (s *State) keyLost(authority, problem, effect, flags string) error {
 	case authority == signers.OwnAuthority:
 		place, source = "pki/ca.key in the data directory", "put it back, copy the CA from another replica"
 	}
-	return fmt.Errorf(`CA %q %w, because %s %s: %s, run "pinnace restore", or %s with %s`,
-		authority, ErrKeyLost, place, problem, source, effect, command(flags, s.binding.Service))
+	return fmt.Errorf(`CA %q %w, because %s %s: %s, %s "pinnace restore", or %s with %s`,
+		authority, ErrKeyLost, place, problem, source, restore, effect, command(flags, s.binding.Service))
 }
 
 // ForgetMissing lets CAs without a key get a new one, if the loss of keys was accepted.
