@@ -158,7 +158,8 @@ func testGarbage(c client) {
 func testNamespaceDeletion(c client) {
 	const namespace = "/api/v1/namespaces/deleted"
 	c.must("POST", "/api/v1/namespaces", "metadata: {name: deleted}")
-	c.must("POST", namespace+"/pods", "{metadata: {name: x}, spec: {nodeName: a, "+container+"}}")
+	// In a cluster, a pod is refused until a controller has created the namespace's service account.
+	c.await("POST", namespace+"/pods", "{metadata: {name: x}, spec: {nodeName: a, "+container+"}}", `"kind":"Pod"`)
 	c.must("POST", namespace+"/persistentvolumeclaims", "{metadata: {name: x}, "+claimSpec+"}")
 	service := c.must("POST", namespace+"/services", "{metadata: {name: x}, spec: {ports: [{port: 80}]}}")
 	c.must("DELETE", namespace, "")

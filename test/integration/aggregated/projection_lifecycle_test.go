@@ -16,7 +16,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
@@ -134,19 +133,20 @@ func testNoVerdict(t *testing.T, source daemonSetRef) {
 func testRollbackDuringRollout(t *testing.T, source daemonSetRef) {
 	source.start()
 	var settled atomic.Bool
-	source.addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Update: 2 * time.Second}))
-	rollout := make(chan struct{})
-	go func() {
-		defer close(rollout)
-		for n := 1; !settled.Load() && sleep.For(t.Context(), 300*time.Millisecond); n++ {
-			send(t, source.cluster.admin, source.native().patchCall("/status", fmt.Sprintf("{status: {collisionCount: %d}}", n)))
+	var changes atomic.Int32
+	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
+		if request.Operation != admissionv1.Update {
+			return 0, nil
 		}
-	}()
+		if !settled.Load() {
+			source.expectSuccess(source.native().patchCall("/status", fmt.Sprintf("{status: {collisionCount: %d}}", changes.Add(1))))
+		}
+		return 2 * time.Second, nil
+	})
 	source.setImage("agent:0")
 	source.awaitProblem("CopyFailed", "changes faster than the cluster admits")
 	source.awaitReported("CopyFailed", doctor.Problem)
 	settled.Store(true)
-	<-rollout
 	source.awaitRollout()
 	source.native().expect("agent:0", 2)
 }

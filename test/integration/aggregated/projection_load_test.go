@@ -59,9 +59,14 @@ func (d daemonSetRef) deleteGroup() {
 	}
 }
 
-func testBurstBehindWebhook(_ *testing.T, source daemonSetRef) {
+func testBurstBehindWebhook(t *testing.T, source daemonSetRef) {
 	source.addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Create: 2 * time.Second}))
-	source.forEach(60, 60, func(d daemonSetRef) { d.createPodless(source.name) })
+	const count = 60
+	source.forEach(count, count, func(d daemonSetRef) { d.createPodless(source.name) })
+	// The controller's backlog would use up the time of the deletion's request.
+	for i := range count {
+		source.cluster.source(t, fmt.Sprint(source.name, "-", i)).awaitCopy()
+	}
 	source.deleteGroup()
 }
 

@@ -261,7 +261,7 @@ func testSourceChangedDuringCopyWrite(t *testing.T, source daemonSetRef) {
 	var races atomic.Int32
 	var armed atomic.Bool
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		if !*request.DryRun && strings.HasSuffix(request.UserInfo.Username, ":pinnace") && armed.Swap(false) {
+		if isControllerWrite(request) && armed.Swap(false) {
 			source.expectSuccess(source.patchCall("/status", fmt.Sprintf("{status: {collisionCount: %d}}", races.Add(1))))
 		}
 		return 0, nil

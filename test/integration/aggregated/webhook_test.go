@@ -33,6 +33,11 @@ func delays(byOperation map[admissionv1.Operation]time.Duration) admitFunc {
 	}
 }
 
+// isControllerWrite is false for the dry runs and reviews with which Pinnace judges a request.
+func isControllerWrite(request *admissionv1.AdmissionRequest) bool {
+	return !*request.DryRun && request.UserInfo.Username == "system:serviceaccount:pinnace-system:pinnace"
+}
+
 // addWebhook puts the native DaemonSets whose names start with d's behind a validating webhook, until the test ends.
 func (d daemonSetRef) addWebhook(admit admitFunc) {
 	d.t.Helper()
