@@ -124,22 +124,31 @@ func (d DataDir) PrepareRestored(ctx context.Context, authorities []string) erro
 	return d.Swap(ctx, archived, next)
 }
 
-// OpenOwnCA calls open, which loads or generates the server's own CA, unless that CA or its database is lost.
-func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring.Ring, error)) error {
+// checkDatabase prepares the record for opening the server's own CA. It returns keyring.ErrConflict if another replica writes first.
+func (d DataDir) checkDatabase(ctx context.Context, b *Binding) (*State, error) {
 	state, err := b.Check(ctx, d.keysUsed)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if state != nil && state.adopted && d.hasRun() && !state.claim.Accept.Keys && !state.Knows(signers.OwnAuthority) {
 		// The database has no CertificateAuthority objects, for example because it is from v0.1.0.
 		next := state.stored.clone()
 		next.Authorities[signers.OwnAuthority] = anyKey
 		if err := state.write(ctx, next); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	// The Save below uses up the acceptance, so it must cover the signers' CAs too.
-	if err := d.forgetMissing(ctx, state); err != nil {
+	// Saving the server's own CA uses up the acceptance, so it must cover the signers' CAs too.
+	return state, d.forgetMissing(ctx, state)
+}
+
+// OpenOwnCA calls open, which loads or generates the server's own CA, unless that CA or its database is lost.
+func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring.Ring, error)) error {
+	state, err := d.checkDatabase(ctx, b)
+	for errors.Is(err, keyring.ErrConflict) {
+		state, err = d.checkDatabase(ctx, b)
+	}
+	if err != nil {
 		return err
 	}
 	if !d.authority(signers.OwnAuthority).HasKey() {
