@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -103,15 +104,12 @@ func TestServersThatAgreeGiveNoFindings(t *testing.T) {
 }
 
 func TestResponseOrderIsIgnored(t *testing.T) {
-	var mu sync.Mutex
-	n := 0
-	anyOrder := func(string, http.Header) (int, string) {
-		mu.Lock()
-		defer mu.Unlock()
-		n++
-		return http.StatusUnprocessableEntity, []string{"a, b", "b, a", "b, a"}[n%3]
+	// With one worker, the two servers never use the same order for the same request.
+	alternating := func(texts ...string) *rest.Config {
+		var n atomic.Int32
+		return fakeServer(t, func(string, http.Header) (int, string) { return http.StatusUnprocessableEntity, texts[n.Add(1)%2] })
 	}
-	c := Config{Ours: fakeServer(t, anyOrder), Theirs: fakeServer(t, anyOrder), Namespace: "ns", Seed: 7, Duration: time.Hour, Cases: 20, Log: t.Logf}
+	c := Config{Ours: alternating("a, b", "b, a"), Theirs: alternating("b, a", "a, b"), Namespace: "ns", Seed: 7, Workers: 1, Duration: time.Hour, Cases: 20, Log: t.Logf}
 	findings, err := Run(t.Context(), c)
 	if err != nil || len(findings) != 0 {
 		t.Fatalf("got findings %v and error %v, want neither", findings, err)
