@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
 	"testing"
 
+	"golang.org/x/sync/errgroup"
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/client-go/rest"
 
@@ -212,16 +212,15 @@ func (c *projectionCluster) deleteNamespace(t *testing.T, name string) {
 // uses goroutines instead of t.Parallel, which shares -parallel with the other tests. With all of them at once, their polling
 // would starve the servers.
 func (c *projectionCluster) runAll(t *testing.T, tests map[string]func(*testing.T, daemonSetRef)) {
-	var wg sync.WaitGroup
-	slots := make(chan struct{}, 4*runtime.GOMAXPROCS(0))
+	var running errgroup.Group
+	running.SetLimit(4 * runtime.GOMAXPROCS(0))
 	for name, test := range tests {
-		slots <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-slots }()
+		running.Go(func() error {
 			t.Run(name, func(t *testing.T) { test(t, c.source(t, name)) })
+			return nil
 		})
 	}
-	wg.Wait()
+	_ = running.Wait() // the subtests report their own failures
 }
 
 // daemonSetRef refers to a Pinnace or apps/v1 DaemonSet. Its methods act as an administrator, and fail the test on error.

@@ -36,6 +36,14 @@ func (d daemonSetRef) forEach(count, workers int, do func(daemonSetRef)) {
 	wg.Wait()
 }
 
+// awaitCopies waits for the copies of the sources that forEach names.
+func (d daemonSetRef) awaitCopies(count int) {
+	d.t.Helper()
+	for i := range count {
+		d.cluster.source(d.t, fmt.Sprint(d.name, "-", i)).awaitCopy()
+	}
+}
+
 // createPodless creates a source in a group that can be selected.
 func (d daemonSetRef) createPodless(group string) {
 	manifest := strings.Replace(d.manifest("labels: {group: "+group+"}"), "containers:", "nodeSelector: {none: here}, containers:", 1)
@@ -59,23 +67,19 @@ func (d daemonSetRef) deleteGroup() {
 	}
 }
 
-func testBurstBehindWebhook(t *testing.T, source daemonSetRef) {
+func testBurstBehindWebhook(_ *testing.T, source daemonSetRef) {
 	source.addWebhook(delays(map[admissionv1.Operation]time.Duration{admissionv1.Create: 2 * time.Second}))
 	const count = 60
 	source.forEach(count, count, func(d daemonSetRef) { d.createPodless(source.name) })
 	// The controller's backlog would use up the time of the deletion's request.
-	for i := range count {
-		source.cluster.source(t, fmt.Sprint(source.name, "-", i)).awaitCopy()
-	}
+	source.awaitCopies(count)
 	source.deleteGroup()
 }
 
 func testDeletionsDuringStatusChanges(t *testing.T, source daemonSetRef) {
 	const count = 20
 	source.forEach(count, 4, func(d daemonSetRef) { d.createPodless(source.name) })
-	for i := range count {
-		source.cluster.source(t, fmt.Sprint(source.name, "-", i)).awaitCopy()
-	}
+	source.awaitCopies(count)
 	source.forEach(count, count, func(d daemonSetRef) {
 		var churn sync.WaitGroup
 		churn.Go(func() {
