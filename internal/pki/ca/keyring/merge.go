@@ -62,7 +62,7 @@ func (r Ring) IsAhead(peer Ring) bool {
 	if key, ok := peer.Key(r.Active().ID()); ok && key.Phase == Retiring {
 		return false
 	}
-	// A user who provides a key again with a renewed certificate starts its revisions anew.
+	// The revision restarts at zero when a user provides a key again with a renewed certificate.
 	return !peer.Active().renews(r.Active()) && r.Supersedes(peer)
 }
 
