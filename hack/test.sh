@@ -69,7 +69,7 @@ concurrent_packages() {
 
 # race_packages adds the suite that runs all PKI components together. The slow packages go first.
 race_packages() {
-  echo ./test/integration/pki ./internal/envtest/kubekinds ./pkg/{etcd,server,envtest,doctor}
+  echo ./test/integration/pki ./internal/{envtest/kubekinds,etcd,cli/doctor} ./pkg/{server,envtest}
   concurrent_packages
 }
 

@@ -12,7 +12,7 @@ for module in $(modules); do
 done
 for module in $(code_modules); do
   run go -C "$module" list -m all >/dev/null ||
-    stale "Cannot list the dependencies of $module/go.mod." 'require any module reported at v0.0.0; see internal/kube/staging'
+    stale "Cannot list the dependencies of $module/go.mod." 'require any module reported at v0.0.0; see hack/staging'
 done
 
 # One different version of a low-level module would compile and vet the Kubernetes libraries a second time.

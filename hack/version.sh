@@ -2,7 +2,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Prints the version of the source tree, its commit, or the linker flags that stamp both into pkg/version.
+# Prints the version of the source tree, its commit, or the linker flags that stamp both into internal/version.
 # VERSION and REVISION override what git reports.
 #
 # Usage: hack/version.sh version|revision|ldflags
@@ -27,7 +27,7 @@ if [[ ! $version =~ ^[0-9A-Za-z-]+([.+][0-9A-Za-z-]+)*$ ]]; then
   exit 1
 fi
 
-package=github.com/pinnace-io/pinnace/pkg/version
+package=github.com/pinnace-io/pinnace/internal/version
 case ${1:-} in
 version) echo "$version" ;;
 revision) echo "$revision" ;;

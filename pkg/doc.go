@@ -15,8 +15,6 @@
 //
 //   - [github.com/pinnace-io/pinnace/pkg/generated/clientset] calls the pki.pinnace.dev API.
 //   - [github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1] has the types of that API.
-//   - [github.com/pinnace-io/pinnace/pkg/pki/signing] signs CSRs by a signer configuration.
-//   - [github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests] is the basis of a CSR controller.
 //
 // To build a custom server, whose main function calls [github.com/pinnace-io/pinnace/cmd/pinnace/app.Run]:
 //

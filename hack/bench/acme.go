@@ -26,7 +26,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
@@ -163,7 +163,7 @@ func (s *acmeServer) register(ctx context.Context, directory string, roots []byt
 		if err != nil {
 			return err
 		}
-		key, err := certgen.GenerateKey()
+		key, err := certs.GenerateKey()
 		if err != nil {
 			return err
 		}
@@ -218,7 +218,7 @@ func (r *responder) obtain(ctx context.Context, client *acme.Client) error {
 			return err
 		}
 	}
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if err != nil {
 		return err
 	}

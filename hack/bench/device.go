@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 )
 
@@ -61,7 +61,7 @@ func startWithSoftHSM(ctx context.Context, dir string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("bench", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("bench", time.Now(), 0), key)
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // stepFleet sends the request of "step ca renew": a POST on a new connection, with the certificate as the TLS client
@@ -69,7 +69,7 @@ func stepFleet(stepProgram string) fleetMeasure {
 
 // enroll returns the client configuration of a new machine.
 func (i stepIssuer) enroll(ctx context.Context, c *client, name string) (*rest.Config, error) {
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func (i stepIssuer) enroll(ctx context.Context, c *client, name string) (*rest.C
 	}
 	config := rest.CopyConfig(i.config)
 	config.CertData = []byte(response.Crt + response.CA)
-	config.KeyData, err = certgen.EncodeKey(key, certgen.PKCS8)
+	config.KeyData, err = certs.EncodeKey(key, certs.PKCS8)
 	return config, err
 }
 

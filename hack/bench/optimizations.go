@@ -22,12 +22,12 @@ const optimizationsCommand = "make bench-optimizations"
 func optimizations() []optimization {
 	return []optimization{
 		{"List cache", "internal/apiserver/endpoints/installer.go",
-			"i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))",
+			"i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), memory.CacheSize(listcache.DefaultSize))",
 			"i.codecs = listcache.Codecs{NegotiatedSerializer: i.scheme.Requests}"},
 		{"Shared watches", "internal/apiserver/storage/decorator.go", "return sharedwatch.NewStorage(s, args.Config.GroupResource, args.New)", "return s"},
 		{"Non-validating type converter", "internal/apiserver/fieldmanager/typeconverter.go",
 			"return sizeLimitedConverter{fast, costs}, nil", "return sizeLimitedConverter{converter, costs}, nil"},
-		{"Interning", "pkg/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
+		{"Interning", "internal/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
 		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},

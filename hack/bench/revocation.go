@@ -30,7 +30,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
@@ -167,7 +167,7 @@ func (s *revokingServer) start(ctx context.Context, binary, dir string) (err err
 
 // startFilled starts a server whose database has copies of a real record, each with its own key, name and series.
 func (s *revokingServer) startFilled(ctx context.Context, binary, dir string) error {
-	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate() // any 32 bytes can stand in for such a key
+	key, err := certs.KeyType{Algorithm: x509.Ed25519}.Generate() // any 32 bytes can stand in for such a key
 	if err != nil {
 		return err
 	}
@@ -217,7 +217,7 @@ func (s *revokingServer) awaitIndex(ctx context.Context) error {
 // revoke creates a series in which each certificate has a new key, and times the revocation of the first. For
 // keyCompromise, a second series starts with the same key.
 func (s *revokingServer) revoke(ctx context.Context, reason pkiv1alpha1.RevocationReason) (time.Duration, error) {
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if err != nil {
 		return 0, err
 	}
@@ -247,7 +247,7 @@ func (s *revokingServer) issueSeries(ctx context.Context, key crypto.Signer) (fi
 	for i := 1; i < seriesLength && err == nil; i++ {
 		config := rest.AnonymousClientConfig(s.config)
 		config.Wrap(enrollauth.SelfRenewal(certificate, key))
-		if key, err = certgen.GenerateKey(); err == nil {
+		if key, err = certs.GenerateKey(); err == nil {
 			certificate, last, err = issueMachine(ctx, typed.NewForConfigOrDie(config), key)
 		}
 	}

@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // contender is a server setup to measure. The Kubernetes API servers all listen on 127.0.0.1 with the same kind of certificate,
@@ -103,7 +103,7 @@ func startPinnace(ctx context.Context, program, dir string, args ...string) (*se
 		return nil, errors.Join(err, s.close(ctx))
 	}
 	s.user = func(name string, groups ...string) (*rest.Config, error) {
-		ca, err := pki.LoadCA(filepath.Join(dir, "pki"))
+		ca, err := servercerts.LoadCA(filepath.Join(dir, "pki"))
 		if err != nil {
 			return nil, err
 		}

@@ -49,7 +49,7 @@ func check(ours, upstream []byte, modules map[string]module) ([]problem, error) 
 		}
 		if staging && !requires(ourFile, want.Path) {
 			problems = append(problems, problem{
-				text: fmt.Sprintf("staging module %s must be required; if it is unused, also import it in internal/kube/staging", want),
+				text: fmt.Sprintf("staging module %s must be required; if it is unused, also import it in hack/staging", want),
 				edit: "-require=" + want.String(),
 			})
 		} else if used, ok := modules[want.Path]; ok {

@@ -25,7 +25,7 @@ func TestCheck(t *testing.T) {
 	t.Parallel()
 	const staging = "require (\n\tk8s.io/api v0.37.2\n\tk8s.io/kubectl v0.37.2\n)\n"
 	missingKubectl := problem{
-		"staging module k8s.io/kubectl@v0.37.2 must be required; if it is unused, also import it in internal/kube/staging",
+		"staging module k8s.io/kubectl@v0.37.2 must be required; if it is unused, also import it in hack/staging",
 		"-require=k8s.io/kubectl@v0.37.2",
 	}
 	kubernetes := module{Path: "k8s.io/kubernetes", Version: "v1.37.2"}

@@ -4,7 +4,7 @@
 // Modcheck checks that go.mod works for "go install" and for importers, and matches the pinned k8s.io/kubernetes:
 //
 //   - It has no exclude or replace directive.
-//   - It requires every Kubernetes staging module at the matching version (see internal/kube/staging).
+//   - It requires every Kubernetes staging module at the matching version (see hack/staging).
 //   - No dependency is older than the version that k8s.io/kubernetes requires.
 //
 // Usage:

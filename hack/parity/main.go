@@ -25,7 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/parity"
 	"github.com/pinnace-io/pinnace/internal/testing/parity/fuzz"
 	"github.com/pinnace-io/pinnace/internal/testing/parity/servers"
-	"github.com/pinnace-io/pinnace/pkg/version"
+	"github.com/pinnace-io/pinnace/internal/version"
 )
 
 const testdata = "internal/testing/parity/testdata"

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // An archive is a gzipped tar file with these entries, in order: the manifest, the files below pki/, the snapshot, and
@@ -61,7 +61,7 @@ type Contents struct {
 
 // noteExternalKey adds a CA to ExternalKeys if one of its files refers to such a key.
 func (c *Contents) noteExternalKey(authority string, file []byte) {
-	if bytes.Contains(file, []byte(certgen.ExternalKeyLabel)) && !slices.Contains(c.ExternalKeys, authority) {
+	if bytes.Contains(file, []byte(certs.ExternalKeyLabel)) && !slices.Contains(c.ExternalKeys, authority) {
 		c.ExternalKeys = append(c.ExternalKeys, authority)
 	}
 }

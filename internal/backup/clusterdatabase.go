@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 const (

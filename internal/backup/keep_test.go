@@ -14,17 +14,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-func ensurePKI(t *testing.T, dataDir string) *pki.Bundle {
+func ensurePKI(t *testing.T, dataDir string) *servercerts.Bundle {
 	t.Helper()
-	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dataDir, datadir.PKIDir)})
+	bundle, err := servercerts.EnsureContext(t.Context(), servercerts.Config{Dir: filepath.Join(dataDir, datadir.PKIDir)})
 	require.NoError(t, err)
 	return bundle
 }

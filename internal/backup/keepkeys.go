@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // caComparison describes how the CAs in the replaced data relate to those in the restored data.

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
@@ -93,11 +93,11 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 		merged.hold = hold
 	}
 	if len(omitted) > 0 {
-		merged.Notes = []string{"These ACME credentials and accounts were withdrawn, and stay so: " + grantreport.JoinNames(omitted)}
+		merged.Notes = []string{"These ACME credentials and accounts were withdrawn, and stay so: " + grantstate.JoinNames(omitted)}
 	}
 	if len(disputed) > 0 {
 		merged.Warnings = []string{"the backup and the replaced database disagree about these ACME credentials and accounts, and either may be right. " +
-			`They stay suspended until you withdraw them, or name their credential in "pinnace acme resume": ` + grantreport.JoinNames(disputed)}
+			`They stay suspended until you withdraw them, or name their credential in "pinnace acme resume": ` + grantstate.JoinNames(disputed)}
 	}
 	return merged
 }

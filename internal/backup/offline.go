@@ -12,9 +12,9 @@ import (
 
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // offlineQuota is the largest storage quota that etcd accepts without a warning. A database that exceeds it can still be backed

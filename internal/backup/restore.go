@@ -18,9 +18,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // Restorer restores a data directory. It changes no existing data until the new data is complete and etcd has opened it.

@@ -17,10 +17,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
-	"github.com/pinnace-io/pinnace/pkg/version"
+	"github.com/pinnace-io/pinnace/internal/version"
 )
 
 // Source is a data directory that this process has locked.
@@ -108,7 +108,7 @@ type pkiFile struct {
 	content []byte
 }
 
-// readPKIDir reads the files in one directory. It takes the lock that pkg/pki holds during a renewal, so that each certificate
+// readPKIDir reads the files in one directory. It takes the lock that internal/pki/servercerts holds during a renewal, so that each certificate
 // matches its key. It follows symlinks, because a backup of the link alone would be useless.
 func readPKIDir(ctx context.Context, dir string) (files []pkiFile, subdirs []string, err error) {
 	lock, err := os.Open(filepath.Join(dir, datadir.LockName))

@@ -15,8 +15,8 @@ import (
 
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // A restore replaces two directories, so it cannot be a single rename. Instead, the directory with the new data is renamed at

@@ -35,7 +35,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -343,7 +343,7 @@ func (e *Environment) AddUser(name string, groups ...string) (*rest.Config, erro
 	if e.Cluster != nil {
 		return nil, errors.New("cannot add users in aggregated mode; add them to the host cluster instead")
 	}
-	ca, err := pki.LoadCA(filepath.Join(e.DataDir, "pki"))
+	ca, err := servercerts.LoadCA(filepath.Join(e.DataDir, "pki"))
 	if err != nil {
 		return nil, fmt.Errorf("loading the CA: %w", err)
 	}

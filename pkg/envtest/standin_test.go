@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // TestStandIns starts the scripts of "pinnace setup-envtest" as controller-runtime's envtest does, from a process that is then
@@ -79,9 +79,9 @@ func TestStandIns(t *testing.T) {
 // writeEnvtestCerts writes the files that envtest puts in --cert-dir, and returns an admin client config without a host.
 func writeEnvtestCerts(t *testing.T, dir string) *rest.Config {
 	t.Helper()
-	terms := pki.CertificateConfig{Name: "envtest", Names: []string{"127.0.0.1"}, NotAfter: metav1.Now().Add(userCertLifetime)}
+	terms := servercerts.CertificateConfig{Name: "envtest", Names: []string{"127.0.0.1"}, NotAfter: metav1.Now().Add(userCertLifetime)}
 	terms.NotBefore = terms.NotAfter.Add(-2 * userCertLifetime)
-	ca, err := pki.NewCA(terms)
+	ca, err := servercerts.NewCA(terms)
 	require.NoError(t, err)
 	serving, err := ca.IssueServing(terms)
 	require.NoError(t, err)

@@ -24,7 +24,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 // WebhookInstallOptions selects the admission webhooks that Start installs, and tells the test where to serve them and the
@@ -92,8 +92,8 @@ const webhookCertLifetime = 7 * 24 * time.Hour
 // writeCertificate returns the directory that it created, even on error.
 func (o *WebhookInstallOptions) writeCertificate() (dir string, err error) {
 	now := time.Now()
-	config := pki.CertificateConfig{Name: "envtest-webhook-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(webhookCertLifetime)}
-	ca, err := pki.NewCA(config)
+	config := servercerts.CertificateConfig{Name: "envtest-webhook-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(webhookCertLifetime)}
+	ca, err := servercerts.NewCA(config)
 	if err != nil {
 		return "", err
 	}

@@ -27,17 +27,17 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/delegatedauth"
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
+	"github.com/pinnace-io/pinnace/internal/aggregated/servingcert"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
 	"github.com/pinnace-io/pinnace/internal/backup"
-	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -50,7 +50,7 @@ type aggregatedMode struct {
 	// cluster is the client config for the host cluster's kube-apiserver.
 	cluster *rest.Config
 	// clusterClock follows the responses to all clients of that config.
-	clusterClock *servingcertificate.ClusterClock
+	clusterClock *servingcert.ClusterClock
 }
 
 func newAggregatedMode(c *Config) (mode, error) {
@@ -58,7 +58,7 @@ func newAggregatedMode(c *Config) (mode, error) {
 	if err != nil {
 		return nil, err
 	}
-	clusterClock := servingcertificate.NewClusterClock(clock.RealClock{})
+	clusterClock := servingcert.NewClusterClock(clock.RealClock{})
 	cluster.Wrap(clusterClock.Wrap)
 	cluster.Wrap(hostapi.WithRetries)
 	return aggregatedMode{Config: c, cluster: cluster, clusterClock: clusterClock}, nil
@@ -134,7 +134,7 @@ func (m aggregatedMode) prepareCertificates(ctx context.Context) (genericoptions
 	return servingCert, nil
 }
 
-func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingcertificate.Controller, error) {
+func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingcert.Controller, error) {
 	client, err := corev1client.NewForConfig(m.cluster)
 	if err != nil {
 		return nil, fmt.Errorf("--kubeconfig: %w", err)
@@ -155,7 +155,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 			apiServices = append(apiServices, apiServiceName(gv))
 		}
 	}
-	return servingcertificate.New(ctx, servingcertificate.Config{
+	return servingcert.New(ctx, servingcert.Config{
 		Secrets:      client,
 		Dynamic:      dynamicClient,
 		Namespace:    namespace,
@@ -271,7 +271,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	if err != nil {
 		return err
 	}
-	manager, err := controllermanager.NewForCSRs(m.leaderElection(name), csr)
+	manager, err := controllers.NewForCSRs(m.leaderElection(name), csr)
 	if err != nil {
 		return err
 	}
@@ -279,9 +279,9 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 }
 
 // leaderElection returns a configuration that uses a Lease in the host cluster, named after the server's Service.
-func (m aggregatedMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
+func (m aggregatedMode) leaderElection(name string) *controllers.LeaderElectionConfig {
 	namespace, service := m.options.Cluster.ServiceName()
-	election := &controllermanager.LeaderElectionConfig{ClientConfig: m.cluster, Namespace: namespace, Name: service + "-" + name}
+	election := &controllers.LeaderElectionConfig{ClientConfig: m.cluster, Namespace: namespace, Name: service + "-" + name}
 	if m.backend != nil {
 		election.StorageChecks = m.backend.HealthChecks()
 	}

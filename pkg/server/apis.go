@@ -14,8 +14,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/standaloneapis"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -106,5 +106,5 @@ func hubVersions(group registry.Group, plurals []string) map[string]string {
 func hasBuiltinStorage(group registry.Group) bool {
 	return slices.ContainsFunc(registry.Groups(), func(builtin registry.Group) bool {
 		return reflect.ValueOf(builtin.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
-	}) || standaloneapis.Provides(group)
+	}) || standalone.Provides(group)
 }

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/authn/bootstraptoken"
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 )
 
 // bootstrapTokens returns the authenticator for bootstrap tokens, or nil if they are disabled.

@@ -27,29 +27,28 @@ import (
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 	"github.com/pinnace-io/pinnace/internal/apiserver/audit"
+	"github.com/pinnace-io/pinnace/internal/apiserver/configfiles"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
-	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/policyparams"
 	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/loopback"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
-	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
-	"github.com/pinnace-io/pinnace/internal/files/configfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
+	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 const informerResync = 10 * time.Minute
@@ -80,7 +79,7 @@ type Config struct {
 
 	options   options.CompletedOptions
 	mode      mode
-	watches   watchhandler.Routes
+	watches   endpoints.WatchRoutes
 	writes    filters.InFlightWrites
 	failover  readiness.Failover
 	inProcess loopback.Router
@@ -112,7 +111,7 @@ type mode interface {
 	// configure sets up authentication, authorization and the mode's components. The client is built from coreClientConfig.
 	configure(ctx context.Context, client kubernetes.Interface) error
 	// leaderElection returns the Lease settings for the named controllers, or nil if the server cannot have other replicas.
-	leaderElection(name string) *controllermanager.LeaderElectionConfig
+	leaderElection(name string) *controllers.LeaderElectionConfig
 }
 
 // components holds the settings, hooks and tasks that a mode adds to the server. Every field is optional.
@@ -158,7 +157,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 	if err != nil {
 		return nil, err
 	}
-	c := &Config{options: o, Clock: clock.RealClock{}, watches: watchhandler.NewRoutes(), resources: resources{files: files}}
+	c := &Config{options: o, Clock: clock.RealClock{}, watches: endpoints.NewWatchRoutes(), resources: resources{files: files}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, c.Close(ctx))

@@ -12,8 +12,8 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/kube/renamedclient"
+	"github.com/pinnace-io/pinnace/internal/controllers"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 )
 
 // addLeaderElected registers a controller that runs on one replica at a time, once the server accepts requests. runController is
@@ -22,21 +22,21 @@ import (
 // Each controller name has its own Lease. With a shared Lease, a replica that lacks the controller could become the leader during
 // a rollout, and the controller would not run anywhere.
 func (c *Config) addLeaderElected(name string, runController func(context.Context)) error {
-	manager, err := controllermanager.NewLeaderElected(c.mode.leaderElection(name), runController)
+	manager, err := controllers.NewLeaderElected(c.mode.leaderElection(name), runController)
 	if err != nil {
 		return err
 	}
 	return c.addManager(name, manager)
 }
 
-func (c *Config) addManager(name string, manager *controllermanager.Manager) error {
+func (c *Config) addManager(name string, manager *controllers.Manager) error {
 	transport, err := rest.TransportFor(c.controllerClientConfig())
 	if err != nil {
 		return err
 	}
 	c.postStartHooks = append(c.postStartHooks, postStartHook{"start-" + name + "-leader-election", manager.PostStartHook})
 	c.preShutdownHooks = append(c.preShutdownHooks, preShutdownHook{"release-" + name + "-leader-lease", manager.PreShutdownHook})
-	c.serving.PreShutdownTimeout += controllermanager.LeaseReleaseTimeout
+	c.serving.PreShutdownTimeout += controllers.LeaseReleaseTimeout
 	c.tasks = append(c.tasks, func(ctx context.Context) {
 		defer utilnet.CloseIdleConnectionsFor(transport) // close idle connections, which would delay shutdown
 		manager.Run(ctx)
@@ -66,5 +66,5 @@ func (c *Config) servedRESTClient(native schema.GroupVersion, userAgent string) 
 	}
 	config := rest.AddUserAgent(c.controllerClientConfig(), userAgent)
 	config.ContentType = runtime.ContentTypeProtobuf
-	return renamedclient.New(config, c.Scheme.Codecs, native, served)
+	return kubegroups.NewRenamedClient(config, c.Scheme.Codecs, native, served)
 }

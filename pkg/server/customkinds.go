@@ -11,7 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
+	"github.com/pinnace-io/pinnace/internal/apiserver/customkinds"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 

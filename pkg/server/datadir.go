@@ -14,9 +14,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 

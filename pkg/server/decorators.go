@@ -16,7 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
-// decorateStorage lists the decorators between a registry and the watch cache, which comes from pkg/etcd. Each line wraps the ones
+// decorateStorage lists the decorators between a registry and the watch cache, which comes from internal/etcd. Each line wraps the ones
 // above it, so a call passes through them from bottom to top. Before that, it passes through those of groupOptions. Views and custom
 // resources add one more on top, in pkg/registry/view and internal/apiserver/customresources.
 func (c *Config) decorateStorage(d generic.StorageDecorator, hasWatchCache bool) generic.StorageDecorator {

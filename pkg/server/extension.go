@@ -10,9 +10,9 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/controllers"
+	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // applyExtension publishes a custom server's name and version, and adds its controllers.
@@ -22,7 +22,7 @@ func (c *Config) applyExtension() error {
 		c.Generic.OpenAPIConfig.Info.Title, c.Generic.OpenAPIV3Config.Info.Title = extension.Name, extension.Name
 		c.Generic.EffectiveVersion = version.WithServer(c.Generic.EffectiveVersion, extension.Name, extension.Version)
 	}
-	controllers := map[string]func(context.Context) error{}
+	byName := map[string]func(context.Context) error{}
 	for _, controller := range extension.Controllers {
 		// Aggregated mode has no --controllers flag, so all of the extension's controllers run in that mode.
 		if c.options.Cluster != nil || c.options.RunsController(controller.Name) {
@@ -30,15 +30,15 @@ func (c *Config) applyExtension() error {
 			if err != nil {
 				return fmt.Errorf("controller %s: %w", controller.Name, err)
 			}
-			controllers[controller.Name] = func(ctx context.Context) error {
+			byName[controller.Name] = func(ctx context.Context) error {
 				return run(ctx, rest.AddUserAgent(c.extensionClientConfig(), controller.Name))
 			}
 		}
 	}
-	if len(controllers) == 0 {
+	if len(byName) == 0 {
 		return nil
 	}
-	return c.addLeaderElected("controllers", func(ctx context.Context) { controllermanager.RunWithRestarts(ctx, controllers) })
+	return c.addLeaderElected("controllers", func(ctx context.Context) { controllers.RunWithRestarts(ctx, byName) })
 }
 
 // loopbackInitializer gives admission plugins access to this server's API.

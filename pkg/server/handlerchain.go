@@ -9,7 +9,6 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
-	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
 	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
@@ -29,7 +28,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	}
 	streams := endpoints.Streams(c.Served)
 	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, streams)
-	handler = watchhandler.WithRoutes(handler, c.watches)
+	handler = endpoints.WithWatchRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
 	if c.proxied {
 		handler = readiness.WithDiscoveryOnlyWhenReady(handler, config.Serializer)

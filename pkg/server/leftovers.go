@@ -10,13 +10,13 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
-	"github.com/pinnace-io/pinnace/internal/aggregated/leftoverguard"
+	"github.com/pinnace-io/pinnace/internal/aggregated/leftovers"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
 // leftoverGuard guards the objects of one API group that have outlived their namespace. The zero value guards nothing.
 type leftoverGuard struct {
-	guard   leftoverguard.Guard
+	guard   leftovers.Guard
 	plurals map[string]bool
 }
 
@@ -39,14 +39,14 @@ func (c *Config) leftoverGuardFor(group scheme.Served) (leftoverGuard, error) {
 	if err != nil {
 		return leftoverGuard{}, fmt.Errorf("--kubeconfig: %w", err)
 	}
-	guard := leftoverguard.Guard{Host: leftoverguard.Host{
+	guard := leftovers.Guard{Host: leftovers.Host{
 		Cache:       c.Informers.Core().V1().Namespaces().Lister(), // admission has the same informer
 		Client:      client.Namespaces(),
 		Authorizer:  c.Generic.Authorization.Authorizer,
 		ClockOffset: m.clusterClock.Offset,
 	}}
 	if c.backend != nil {
-		guard.Record = leftoverguard.NewClusterRecord(c.backend.KV(), c.backend.HealthChecks(), c.options.Etcd.StorageConfig.Prefix, group.As.Group)
+		guard.Record = leftovers.NewClusterRecord(c.backend.KV(), c.backend.HealthChecks(), c.options.Etcd.StorageConfig.Prefix, group.As.Group)
 	}
 	return leftoverGuard{guard: guard, plurals: plurals}, nil
 }
@@ -57,5 +57,5 @@ func (l leftoverGuard) decorate(d generic.StorageDecorator) generic.StorageDecor
 
 // decorateOwnStore leaves out the record of the cluster, which describes only what etcd stores.
 func (l leftoverGuard) decorateOwnStore(d generic.StorageDecorator) generic.StorageDecorator {
-	return leftoverguard.Guard{Host: l.guard.Host}.Decorate(d, l.plurals)
+	return leftovers.Guard{Host: l.guard.Host}.Decorate(d, l.plurals)
 }

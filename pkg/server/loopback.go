@@ -10,14 +10,14 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/transport"
 
-	"github.com/pinnace-io/pinnace/internal/controllermanager"
+	"github.com/pinnace-io/pinnace/internal/controllers"
 )
 
 // controllerClientConfig returns the client config for built-in controllers. Their requests bypass the network, except for
 // watches.
 func (c *Config) controllerClientConfig() *rest.Config {
 	config := c.loopbackConfig()
-	config.WrapTransport = transport.Wrappers(c.inProcess.Wrap, config.WrapTransport, controllermanager.GracefulTransport)
+	config.WrapTransport = transport.Wrappers(c.inProcess.Wrap, config.WrapTransport, controllers.GracefulTransport)
 	return config
 }
 
@@ -25,7 +25,7 @@ func (c *Config) controllerClientConfig() *rest.Config {
 // responses or modify the config.
 func (c *Config) extensionClientConfig() *rest.Config {
 	config := c.loopbackConfig()
-	config.Wrap(controllermanager.GracefulTransport)
+	config.Wrap(controllers.GracefulTransport)
 	return config
 }
 

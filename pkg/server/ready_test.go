@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 	rbacvalidation "k8s.io/component-helpers/auth/rbac/validation"
 
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
 // The server must not be ready before the authorizer has observed the bootstrap roles. The test makes the informers sync

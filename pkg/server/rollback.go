@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/steadyclock"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 func (c *Config) hold() rollback.Hold {

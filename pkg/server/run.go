@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/authn"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
-	"github.com/pinnace-io/pinnace/pkg/authn"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
 

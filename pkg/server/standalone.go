@@ -23,24 +23,24 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/configfiles"
 	"github.com/pinnace-io/pinnace/internal/apiserver/flowcontrol"
-	"github.com/pinnace-io/pinnace/internal/controllermanager"
-	"github.com/pinnace-io/pinnace/internal/files/configfiles"
+	"github.com/pinnace-io/pinnace/internal/authn"
+	"github.com/pinnace-io/pinnace/internal/authz"
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/controllers"
+	"github.com/pinnace-io/pinnace/internal/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
-	"github.com/pinnace-io/pinnace/internal/standaloneapis"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/authn"
-	"github.com/pinnace-io/pinnace/pkg/authz"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
-	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -49,10 +49,10 @@ type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
 	if m.options.TestKinds() == nil { // the test kinds have ServiceAccounts, with tokens
-		available = standaloneapis.AddServiceAccountsTo(available)
+		available = standalone.AddServiceAccountsTo(available)
 	}
 	if m.options.CustomResources {
-		available = standaloneapis.AddWebhooksTo(available)
+		available = standalone.AddWebhooksTo(available)
 	}
 	m.Groups = available
 	for _, group := range available {
@@ -133,8 +133,8 @@ func (m standaloneMode) applyFlowControl() {
 		return
 	}
 	var config flowcontrol.Config
-	if gctuner.HasMemoryLimit() {
-		config.MemoryUsage = gctuner.MemoryUsage
+	if memory.HasLimit() {
+		config.MemoryUsage = memory.Usage
 	}
 	hook := config.ApplyTo(m.Generic)
 	// Name the hook max-in-flight-filter, because probes may refer to the health check of that name. k8s.io/apiserver registers
@@ -224,16 +224,16 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	}
 	m.addNodeBindings(policy)
 	m.addTestRoles(policy)
-	roles := controllermanager.BootstrapRoles{
+	roles := controllers.BootstrapRoles{
 		Policy:             policy,
 		Client:             client.RbacV1(),
 		Informers:          m.Informers.Rbac().V1(),
 		WaitForAggregation: m.options.RunsController(roleaggregation.Name),
 	}
 	if m.options.CustomResources {
-		policy.ClusterRoles = append(policy.ClusterRoles, standaloneapis.Roles()...)
+		policy.ClusterRoles = append(policy.ClusterRoles, standalone.Roles()...)
 	} else {
-		roles.Obsolete = standaloneapis.Roles()
+		roles.Obsolete = standalone.Roles()
 	}
 	bootstrapRoles := func(ctx genericapiserver.PostStartHookContext) error {
 		defer closeIdle()
@@ -242,18 +242,18 @@ func (m standaloneMode) addBootstrapHooks(client kubernetes.Interface, closeIdle
 	}
 	m.postStartHooks = append(m.postStartHooks,
 		postStartHook{"rbac/bootstrap-roles", bootstrapRoles},
-		postStartHook{"start-system-namespaces-controller", controllermanager.SystemNamespacesHook(client, m.Informers)},
+		postStartHook{"start-system-namespaces-controller", controllers.SystemNamespacesHook(client, m.Informers)},
 	)
 	return nil
 }
 
 // leaderElection uses a Lease in this server's kube-system namespace. With embedded etcd there is only one replica, so it returns
 // nil.
-func (m standaloneMode) leaderElection(name string) *controllermanager.LeaderElectionConfig {
+func (m standaloneMode) leaderElection(name string) *controllers.LeaderElectionConfig {
 	if m.options.Embedded() {
 		return nil
 	}
-	return &controllermanager.LeaderElectionConfig{ClientConfig: m.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name}
+	return &controllers.LeaderElectionConfig{ClientConfig: m.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name}
 }
 
 // newCSRControllers returns the CSR controllers that --controllers enables, or nil if it enables none.
@@ -285,7 +285,7 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 	if err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
-	config := controllermanager.Config{
+	config := controllers.Config{
 		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.runsController,
 		CSR: csr, LeaderElection: m.leaderElection("certificates"), SteadyClock: m.steadyClock,
 	}
@@ -301,19 +301,19 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 			election.StorageChecks = []healthz.HealthChecker{m.certificates.ReadyCheck()}
 		}
 	}
-	manager, err := controllermanager.New(config)
+	manager, err := controllers.New(config)
 	if err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
 	if manager.Empty() {
 		return nil
 	}
-	if m.certificates != nil && m.options.RunsController(certificatesigning.Name) {
+	if m.certificates != nil && m.options.RunsController(signer.Name) {
 		datadir.WarnIfCAsUnused(klog.FromContext(ctx), m.options.DataDir, m.certificates.HasCA)
 	}
 	m.postStartHooks = append(m.postStartHooks, postStartHook{"start-controllers", manager.PostStartHook})
 	m.preShutdownHooks = append(m.preShutdownHooks, preShutdownHook{"release-leader-lease", manager.PreShutdownHook})
-	m.serving.PreShutdownTimeout = controllermanager.LeaseReleaseTimeout
+	m.serving.PreShutdownTimeout = controllers.LeaseReleaseTimeout
 	m.tasks = append(m.tasks, func(ctx context.Context) {
 		defer closeIdle()
 		manager.Run(ctx)

@@ -11,10 +11,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/customkinds"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
-	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/backup"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // backend is the embedded or external etcd. etcd.Backend is released, so it cannot gain the methods for direct access.
@@ -53,7 +53,7 @@ func (c *Config) applyStorage() error {
 func (c *Config) openEtcd(ctx context.Context) error {
 	o := c.options
 	config := o.Etcd.StorageConfig
-	// An interval of zero disables compaction in k8s.io/apiserver. pkg/etcd would treat zero as "use the default", so pass -1.
+	// An interval of zero disables compaction in k8s.io/apiserver. internal/etcd would treat zero as "use the default", so pass -1.
 	compaction := config.CompactionInterval
 	if compaction == 0 {
 		compaction = -1

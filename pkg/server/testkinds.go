@@ -13,12 +13,12 @@ import (
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
+	"github.com/pinnace-io/pinnace/internal/authz"
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/authz"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
-	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
 )
 
 // applyTestKinds sets c.testKinds, if the options have any.

@@ -17,8 +17,8 @@ import (
 
 	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 var (

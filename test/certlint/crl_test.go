@@ -14,12 +14,12 @@ import (
 	"github.com/zmap/zlint/v3/lint"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 func TestCRLs(t *testing.T) {
 	now := time.Now()
-	ca := must(pki.NewCA(pki.CertificateConfig{Name: "crl", NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(1, 0, 0)}))
+	ca := must(servercerts.NewCA(servercerts.CertificateConfig{Name: "crl", NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(1, 0, 0)}))
 	key := must(keyring.New([]*x509.Certificate{ca.Certificate}, ca.Key)).Active()
 	// The age of a revocation is negative if another replica's clock is ahead.
 	for name, ages := range map[string][]time.Duration{"empty": nil, "old": {time.Hour}, "just revoked": {time.Hour, 0}, "clock skew": {-time.Minute}} {

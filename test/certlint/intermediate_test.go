@@ -17,19 +17,19 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // The root copies the extensions of the CSR, so the intermediate shows what Pinnace requests.
 func TestIntermediateInADevice(t *testing.T) {
 	now, root, device := time.Now(), offlineroot.New(t, "Offline Root"), offlineroot.NewDevice(t, "key")
-	generated := must(certgen.NewRoot(certgen.DefaultRoot("corp-ca", now, 1), must(certgen.GenerateKey())))
+	generated := must(certs.NewRoot(certs.DefaultRoot("corp-ca", now, 1), must(certs.GenerateKey())))
 	authority := cacontroller.Authority{Name: "corp", Ring: must(keyring.New(generated.Chain, generated.Signer))}
 	external := must(keyprogram.New(device.Dir).Open(t.Context(), offlineroot.Program, "key"))
 	authority.Ring = must(authority.Requested(cacontroller.CSROptions{External: external}))
@@ -45,7 +45,7 @@ func TestIntermediateInADevice(t *testing.T) {
 	all := must(signing.New(t.Context(), config, signing.Options{Given: map[string]signing.CA{"corp": {Chain: key.Chain, Key: key.Signer}}}))
 	result := must(all.Find("example.com/web").Issue(&certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
 		SignerName: "example.com/web", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},
-		Request: must(cert.MakeCSR(must(certgen.GenerateKey()), &pkix.Name{}, []string{"web.example.com"}, nil)),
+		Request: must(cert.MakeCSR(must(certs.GenerateKey()), &pkix.Name{}, []string{"web.example.com"}, nil)),
 	}}))
 	chain := must(cert.ParseCertsPEM(result.Chain))
 	checkGo(t, key.Root(), chain)

@@ -19,7 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -84,7 +84,7 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 		}
 		addRow := func(account, contact string, state pkiv1alpha1.GrantStatus) {
 			rows = append(rows, tableRow(credential.Name, joinNames(spec.Names), spec.SignerName,
-				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact, grantreport.DescribeState(state)))
+				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact, grantstate.DescribeState(state)))
 		}
 		if len(byCredential[credential.UID]) == 0 {
 			addRow("", "", credential.Status.Grant)

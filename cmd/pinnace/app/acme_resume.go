@@ -13,7 +13,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -23,7 +22,7 @@ type resumeResult struct {
 	// Resumed names the credentials that have become active.
 	Resumed []string `json:"resumed"`
 	// Suspended are the grants that a bulk resume has left suspended.
-	Suspended []grantreport.Grant `json:"suspended,omitempty"`
+	Suspended []grantstate.ReportedGrant `json:"suspended,omitempty"`
 }
 
 func newACMEResume(o Options) *cobra.Command {
@@ -74,7 +73,7 @@ func resumeACME(ctx context.Context, c *clientCommand, ids []string) error {
 }
 
 func hasCause(status pkiv1alpha1.GrantStatus, reason string) bool {
-	return slices.Contains(grantreport.Reasons(status), reason)
+	return slices.Contains(grantstate.Reasons(status), reason)
 }
 
 func isRestored(credential pkiv1alpha1.ACMECredential) bool {
@@ -185,7 +184,7 @@ func (r *resumeResult) lift(
 			remaining = append(remaining, credential)
 		}
 	}
-	r.setSuspended(c, grantreport.OfCredentials(remaining).Grants)
+	r.setSuspended(c, grantstate.ReportCredentials(remaining).Grants)
 	return errors.Join(errs...)
 }
 
@@ -196,10 +195,10 @@ func (r *resumeResult) addResumed(c *clientCommand, credential pkiv1alpha1.ACMEC
 	}
 }
 
-func (r *resumeResult) setSuspended(c *clientCommand, grants []grantreport.Grant) {
+func (r *resumeResult) setSuspended(c *clientCommand, grants []grantstate.ReportedGrant) {
 	r.Suspended = grants
 	for _, grant := range grants {
-		c.report("Warning: %s %s stays %s", grant.Kind, grant.Name, grantreport.DescribeState(grant.GrantStatus))
+		c.report("Warning: %s %s stays %s", grant.Kind, grant.Name, grantstate.DescribeState(grant.GrantStatus))
 		if hasCause(grant.GrantStatus, grantstate.Disputed) { // only the message names the accounts
 			c.report("  %s", grant.Message)
 		}

@@ -14,7 +14,7 @@ import (
 	"k8s.io/component-base/term"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // stdioName is the file name that stands for standard input or output.

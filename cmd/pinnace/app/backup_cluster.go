@@ -23,7 +23,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/recovery"
 	"github.com/pinnace-io/pinnace/internal/backup"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 

@@ -8,8 +8,8 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 func TestBumpRevision(t *testing.T) {

@@ -15,10 +15,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 const perKeyHelp = `
@@ -52,7 +52,7 @@ several. A name with a slash is a signer; the default is pinnace.dev/serving.` +
 		}
 		var keys []keyPEM
 		for _, root := range roots {
-			keys = append(keys, keyPEM{certid.Key(root), string(userfile.EncodeCertificates(root))})
+			keys = append(keys, keyPEM{certs.KeyID(root), string(userfile.EncodeCertificates(root))})
 		}
 		return output.write(c, name, keys)
 	}))

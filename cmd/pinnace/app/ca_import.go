@@ -15,10 +15,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -106,7 +106,7 @@ While the key is pending, running the command again changes that wait.`,
 		c.printLine("Imported %q into CA %s, under the root %q",
 			certrecords.Name(chain[0].RawSubject), authority.Name, certrecords.Name(chain[len(chain)-1].RawSubject))
 		printSchedule(c, authority)
-		if slices.Contains(caclient.KeyIDs(authority, pkiv1alpha1.KeyPending), certid.Key(chain[0])) {
+		if slices.Contains(caclient.KeyIDs(authority, pkiv1alpha1.KeyPending), certs.KeyID(chain[0])) {
 			if time.Now().Before(chain[0].NotBefore) {
 				c.report("Warning: the certificate is not valid before %s", formatTime(chain[0].NotBefore))
 			} else {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 const recreatePods = "Recreate the pods that have a pod certificate from a removed key: the kubelet does not renew it early."

@@ -20,7 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 

@@ -16,7 +16,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -58,9 +57,9 @@ func resumeRenewals(ctx context.Context, c *clientCommand, _ []string) error {
 		return err
 	}
 	return printJSON(c.OutOrStdout(), struct {
-		Resumed     bool                `json:"resumed"`
-		Credentials []string            `json:"credentials,omitempty"`
-		Suspended   []grantreport.Grant `json:"suspended,omitempty"`
+		Resumed     bool                       `json:"resumed"`
+		Credentials []string                   `json:"credentials,omitempty"`
+		Suspended   []grantstate.ReportedGrant `json:"suspended,omitempty"`
 	}{held, result.Resumed, result.Suspended})
 }
 
@@ -104,14 +103,14 @@ func (r *resumeResult) endHold(ctx context.Context, c *clientCommand, client *ca
 }
 
 // compare reports the effect of ending the hold.
-func (r *resumeResult) compare(c *clientCommand, before, after grantreport.Report) {
+func (r *resumeResult) compare(c *clientCommand, before, after grantstate.Report) {
 	wasHeld := map[string]bool{}
 	for _, grant := range before.Grants {
 		if grant.Kind == string(grantstate.ACMECredential) {
 			wasHeld[grant.Name] = hasCause(grant.GrantStatus, grantstate.Restored)
 		}
 	}
-	var suspended []grantreport.Grant
+	var suspended []grantstate.ReportedGrant
 	for _, grant := range after.Grants {
 		switch {
 		case grant.State == pkiv1alpha1.GrantSuspended && grant.RefusedAt.IsZero(): // a machine's state may be outdated

@@ -13,9 +13,9 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 

@@ -15,9 +15,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -128,7 +128,7 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	}
 	revocation, created, err := caclient.Revoke(ctx, pki, spec)
 	// A name such as "ada" is also a hexadecimal number.
-	if err != nil && !certid.IsRecordName(spec.SerialNumber) && strings.Contains(err.Error(), "no record has this serial number") {
+	if err != nil && !certs.IsRecordName(spec.SerialNumber) && strings.Contains(err.Error(), "no record has this serial number") {
 		return adviseOnNames(c, fmt.Errorf("%q is neither a file nor the serial number of a record; "+
 			"a certificate without a record needs its file, or --authority", args[0]))
 	} else if err != nil {

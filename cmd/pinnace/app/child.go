@@ -8,8 +8,6 @@ import (
 	"os/exec"
 
 	"github.com/spf13/cobra"
-
-	"github.com/pinnace-io/pinnace/internal/process/subprocess"
 )
 
 // childAnnotation marks a command whose arguments are another command line, which must not be altered.
@@ -34,7 +32,7 @@ func runChild(cmd *cobra.Command, args, environment []string) (started bool, _ e
 	command := exec.Command(args[0], args[1:]...)
 	command.Env = environment
 	command.Stdin, command.Stdout, command.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
-	code, err := subprocess.Run(cmd.Context(), command)
+	code, err := runSubprocess(cmd.Context(), command)
 	if err != nil {
 		printError(cmd.ErrOrStderr(), err)
 	}

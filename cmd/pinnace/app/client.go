@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // connectionAnnotation marks the flags that configure the server connection. Help and the CLI reference list them separately.

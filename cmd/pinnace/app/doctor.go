@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/component-base/term"
 
-	"github.com/pinnace-io/pinnace/pkg/doctor"
+	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 

@@ -14,8 +14,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
 // kubeconfigOf returns a kubeconfig for a fake kube-apiserver with the given response for each path. Other paths return 403.

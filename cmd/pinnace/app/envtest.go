@@ -16,7 +16,7 @@ import (
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 func newSetupEnvtest(o Options) *cobra.Command {

@@ -14,8 +14,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // newEnvtestStandIn returns the command that the scripts of setup-envtest run.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/version"
+	"github.com/pinnace-io/pinnace/internal/version"
 )
 
 func TestSetupEnvtestRejectsFlags(t *testing.T) {

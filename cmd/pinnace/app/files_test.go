@@ -22,13 +22,13 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-func newTestCA(t *testing.T, name string) pki.KeyPair {
+func newTestCA(t *testing.T, name string) servercerts.KeyPair {
 	t.Helper()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: name, NotAfter: time.Now().AddDate(10, 0, 0)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: name, NotAfter: time.Now().AddDate(10, 0, 0)})
 	require.NoError(t, err)
 	return ca
 }
@@ -41,7 +41,7 @@ func startStandalone(t *testing.T, args ...string) *rest.Config {
 	return awaitKubeconfig(t, &stdout, &stderr)
 }
 
-func withClientOf(t *testing.T, admin *rest.Config, ca pki.KeyPair) *rest.Config {
+func withClientOf(t *testing.T, admin *rest.Config, ca servercerts.KeyPair) *rest.Config {
 	t.Helper()
 	client, err := ca.IssueClient("bob", nil, time.Hour)
 	require.NoError(t, err)
@@ -66,7 +66,7 @@ func checkUser(t *testing.T, config *rest.Config, want string) {
 func TestFilesFromPipes(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newTestCA(t, "clients")
-	serving, err := ca.IssueServing(pki.CertificateConfig{Name: "server", Names: []string{"127.0.0.1"}, NotAfter: ca.Certificate.NotAfter})
+	serving, err := ca.IssueServing(servercerts.CertificateConfig{Name: "server", Names: []string{"127.0.0.1"}, NotAfter: ca.Certificate.NotAfter})
 	require.NoError(t, err)
 	const header = "---\n# License\n---\napiVersion: apiserver.config.k8s.io/v1\n"
 	auditLog := filepath.Join(dir, "audit.log")
@@ -111,7 +111,7 @@ func TestRootOfOwnCADoesNotAuthenticateClients(t *testing.T) {
 	// Set the root CA's path length to 1, so that it can sign an intermediate CA.
 	root.Certificate.MaxPathLen, root.Certificate.MaxPathLenZero = 1, false
 	var chain []byte
-	for _, ca := range []pki.KeyPair{root, own} {
+	for _, ca := range []servercerts.KeyPair{root, own} {
 		der, err := x509.CreateCertificate(rand.Reader, ca.Certificate, root.Certificate, ca.Key.Public(), root.Key)
 		require.NoError(t, err)
 		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)

@@ -22,9 +22,9 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 func newKubeconfigCreate(o Options) *cobra.Command {
@@ -66,7 +66,7 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 			return err
 		}
 		return user.Run(ctx, client, func(config *clientcmdapi.Config, certificate *x509.Certificate) error {
-			c.report("Issued certificate %s, valid until %s", certid.Serial(certificate.SerialNumber), formatTime(certificate.NotAfter))
+			c.report("Issued certificate %s, valid until %s", certs.Serial(certificate.SerialNumber), formatTime(certificate.NotAfter))
 			return printKubeconfig(c, config)
 		})
 	})

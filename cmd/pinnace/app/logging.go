@@ -16,8 +16,8 @@ import (
 	logsapi "k8s.io/component-base/logs/api/v1"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/process/printable"
-	"github.com/pinnace-io/pinnace/internal/process/progress"
+	"github.com/pinnace-io/pinnace/internal/printable"
+	"github.com/pinnace-io/pinnace/internal/progress"
 )
 
 // applyLogs sends the process's logs to stderr. At verbosity 0, text logs omit Info entries other than progress, because

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/backup"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 type restoreOptions struct {

@@ -28,8 +28,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver/serverlog"
+	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // output is a buffer that a test can read while a command writes to it.

@@ -12,7 +12,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/schemas"
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 func newSchemas() *cobra.Command {

@@ -26,7 +26,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -212,7 +212,7 @@ func (c serverCommand) serve(ctx context.Context, o options.CompletedOptions, ou
 		default:
 			debug.FreeOSMemory() // the garbage of the startup
 			c.printReady(out, s, kubeconfig, time.Since(started))
-			gctuner.ReleaseWhenIdle(ctx)
+			memory.ReleaseWhenIdle(ctx)
 			if left := s.Generic.ShutdownDelayDuration; left > 0 && parent.Err() != nil {
 				_, _ = fmt.Fprintf(out, "\nShutting down. Serving for another %v so that clients can switch to other replicas.\n", left)
 			}

@@ -20,7 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testcluster"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 

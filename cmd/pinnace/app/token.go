@@ -17,7 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -78,7 +78,7 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 		} else if time.Now().After(spec.ExpirationTime.Time) {
 			state = "Expired"
 		} else if token.Status.Grant.Reason != "" {
-			state = grantreport.DescribeState(token.Status.Grant)
+			state = grantstate.DescribeState(token.Status.Grant)
 		}
 		token.ManagedFields = nil
 		result.Items = append(result.Items, listedToken{token, state})
@@ -88,7 +88,7 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 	for _, token := range result.BootstrapTokens {
 		expires, state := "never", "Reusable"
 		if token.Grant.Reason != "" {
-			state = grantreport.DescribeState(token.Grant)
+			state = grantstate.DescribeState(token.Grant)
 		}
 		if !token.Expires.IsZero() {
 			expires = formatTime(token.Expires)

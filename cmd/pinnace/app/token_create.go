@@ -19,8 +19,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
-	"github.com/pinnace-io/pinnace/internal/process/printable"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 const maxTokenTTL = 30 * day

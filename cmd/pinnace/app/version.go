@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pinnace-io/pinnace/pkg/version"
+	"github.com/pinnace-io/pinnace/internal/version"
 )
 
 func newVersion(o Options) *cobra.Command {

@@ -3,7 +3,7 @@
 
 //go:build pinnace_staging
 
-// Package staging keeps unused Kubernetes staging modules in go.mod, as internal/kube/staging does for the main module.
+// Package staging keeps unused Kubernetes staging modules in go.mod, as hack/staging does for the main module.
 package staging
 
 import (

@@ -20,7 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/client-go/dynamic"
 
-	"github.com/pinnace-io/pinnace/internal/process/progress"
+	"github.com/pinnace-io/pinnace/internal/progress"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )

@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/pkg/authn"
+	"github.com/pinnace-io/pinnace/internal/authn"
 )
 
 const (

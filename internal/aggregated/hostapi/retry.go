@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (

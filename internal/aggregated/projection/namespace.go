@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
+	"github.com/pinnace-io/pinnace/internal/aggregated/leftovers"
 )
 
 // AllNamespaces in a list of namespaces enables projection everywhere. Only test servers accept it.

@@ -35,7 +35,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // Name is used as the name of the Secret with the signing key, as the field manager, and as the source of Events.
@@ -170,7 +170,7 @@ func (p *Projector) withHostDecision(next http.Handler, config *genericapiserver
 			next.ServeHTTP(w, r)
 			return
 		}
-		ctx, state := withRequestState(registryctx.With(privileged.Allow(r.Context()), registryctx.HostGates{}))
+		ctx, state := withRequestState(requestctx.With(privileged.Allow(r.Context()), requestctx.HostGates{}))
 		r = r.WithContext(ctx)
 		state.fromGarbageCollector = isGarbageCollector(r)
 		next.ServeHTTP(responsewriter.WrapForHTTP1Or2(&delayedResponse{

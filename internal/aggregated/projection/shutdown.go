@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 const (
@@ -33,7 +33,7 @@ func (p *Projector) deferUnsignedWrites(next http.Handler, config *genericapiser
 		select {
 		case <-shutdown:
 			namespace, found := p.writtenNamespace(r)
-			if found && !p.namespaces.has(namespace) && !serveruser.In(r.Context()) && p.hasRoleBinding(r.Context(), namespace) {
+			if found && !p.namespaces.has(namespace) && !requestctx.HasServerUser(r.Context()) && p.hasRoleBinding(r.Context(), namespace) {
 				retry := apierrors.NewTooManyRequests("this replica is shutting down, and does not project DaemonSets in this namespace; try again", seconds)
 				responsewriters.ErrorNegotiated(retry, config.Serializer, p.sources.resource.GroupVersion(), w, r)
 				return

@@ -22,7 +22,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/warning"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
@@ -81,7 +81,7 @@ func (s signingStorage) GuaranteedUpdate(ctx context.Context, key string, out ru
 
 func isController(ctx context.Context) bool {
 	info, hasInfo := request.RequestInfoFrom(ctx)
-	return hasInfo && info.Subresource == "status" && serveruser.In(ctx)
+	return hasInfo && info.Subresource == "status" && requestctx.HasServerUser(ctx)
 }
 
 // controllerWrite updates the stored object with only the fields that the projection controller manages. This stops mutating

@@ -17,9 +17,9 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/leftovers"
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
-	"github.com/pinnace-io/pinnace/internal/kube/leftovers"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 // maxDryRuns bounds the attempts of one verdict, if other clients keep replacing the native DaemonSet.

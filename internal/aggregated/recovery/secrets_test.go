@@ -16,13 +16,13 @@ import (
 	"github.com/pinnace-io/pinnace/internal/aggregated/projection"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func newRing(t *testing.T) keyring.Ring {
 	t.Helper()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "web-ca", NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "web-ca", NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	ring, err := casecrets.Decode(&corev1.Secret{Data: map[string][]byte{corev1.TLSCertKey: ca.CertPEM, corev1.TLSPrivateKeyKey: ca.KeyPEM}})
 	require.NoError(t, err)

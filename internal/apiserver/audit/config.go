@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/plugin/pkg/audit/truncate"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/files/configfiles"
+	"github.com/pinnace-io/pinnace/internal/apiserver/configfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
 

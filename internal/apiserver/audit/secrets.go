@@ -8,7 +8,7 @@ import (
 	auditinternal "k8s.io/apiserver/pkg/apis/audit"
 	"k8s.io/apiserver/pkg/authentication/user"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 func isAboutSecrets(event *auditinternal.Event) bool {
@@ -23,7 +23,7 @@ func isClientSecretAccess(event *auditinternal.Event) bool {
 	}
 	who := event.User
 	extra := map[string][]string{user.CredentialIDKey: who.Extra[user.CredentialIDKey]}
-	return !serveruser.Is(&user.DefaultInfo{Name: who.Username, Groups: who.Groups, Extra: extra})
+	return !requestctx.IsServerUser(&user.DefaultInfo{Name: who.Username, Groups: who.Groups, Extra: extra})
 }
 
 // withoutSecretError returns the event's response status. For a failed request on a Secret it keeps only the code and

@@ -12,7 +12,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apiserver/pkg/admission"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // The upstream handler delays the creation of a custom resource by establishDelay if its CRD was established less than that long
@@ -38,7 +38,7 @@ func (establishedTimeRestorer) Handles(operation admission.Operation) bool {
 func (establishedTimeRestorer) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	crd, isCRD := a.GetObject().(*apiextensions.CustomResourceDefinition)
 	old, hasOld := a.GetOldObject().(*apiextensions.CustomResourceDefinition)
-	if !isCRD || !hasOld || !serveruser.Is(a.GetUserInfo()) {
+	if !isCRD || !hasOld || !requestctx.IsServerUser(a.GetUserInfo()) {
 		return nil
 	}
 	written, stored := apiextensions.FindCRDCondition(crd, apiextensions.Established), apiextensions.FindCRDCondition(old, apiextensions.Established)

@@ -33,13 +33,12 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 const (
 	// smallBytes is the size up to which a JSON document cannot have too many items, because each takes at least two bytes.
-	smallBytes = 2 * patchcost.MaxKeyed
+	smallBytes = 2 * patch.MaxKeyed
 	// cachedSchemas is the number of CRD versions whose schemas are kept. Only large writes need one.
 	cachedSchemas = 32
 )
@@ -50,7 +49,7 @@ const (
 type limiter struct {
 	definitions  listers.CustomResourceDefinitionLister
 	maxBodyBytes int64
-	// estimators maps a schemaKey to a *patchcost.Estimator.
+	// estimators maps a schemaKey to a *patch.CostEstimator.
 	estimators *lru.Cache
 }
 
@@ -74,14 +73,14 @@ func (l limiter) filter(next http.Handler) http.Handler {
 			return
 		}
 		// The server's own writes add only conditions and finalizers. Checking them would slow down the installation of large CRDs.
-		if serveruser.In(r.Context()) {
+		if requestctx.HasServerUser(r.Context()) {
 			next.ServeHTTP(w, r)
 			return
 		}
 		mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
 		r = r.WithContext(r.Context())
 		c := write{isPatch: info.Verb == "patch", mediaType: strings.ToLower(strings.TrimSpace(mediaType)), body: filters.PeekBody(r, l.maxBodyBytes)}
-		c.estimator = sync.OnceValue(func() *patchcost.Estimator { return l.estimatorFor(info) })
+		c.estimator = sync.OnceValue(func() *patch.CostEstimator { return l.estimatorFor(info) })
 		if info.Verb != "create" {
 			r = r.WithContext(patch.WithCheck(r.Context(), c.check))
 		} else if err := c.check(&unstructured.Unstructured{}); err != nil {
@@ -97,15 +96,15 @@ func (l limiter) filter(next http.Handler) http.Handler {
 
 // estimatorFor returns an estimator that knows the schema of the requested custom resource. For a CRD itself it has no schema,
 // and counts every map and every list of maps.
-func (l limiter) estimatorFor(info *request.RequestInfo) *patchcost.Estimator {
-	estimator := patchcost.NewEstimator(patchcost.Sets{"finalizers": true, "storedVersions": true})
+func (l limiter) estimatorFor(info *request.RequestInfo) *patch.CostEstimator {
+	estimator := patch.NewCostEstimator(patch.Sets{"finalizers": true, "storedVersions": true})
 	crd, err := l.definitions.Get(info.Resource + "." + info.APIGroup)
 	if err != nil || !apihelpers.HasServedCRDVersion(crd, info.APIVersion) {
 		return estimator
 	}
 	key := schemaKey{crd.UID, crd.Generation, info.APIVersion}
 	if found, ok := l.estimators.Get(key); ok {
-		return found.(*patchcost.Estimator)
+		return found.(*patch.CostEstimator)
 	}
 	// Without a usable schema, the field manager deduces the types as well.
 	if document, err := builder.BuildOpenAPIV3(crd, info.APIVersion, builder.Options{}); err == nil {
@@ -124,7 +123,7 @@ type write struct {
 	isPatch   bool
 	mediaType string
 	body      []byte
-	estimator func() *patchcost.Estimator
+	estimator func() *patch.CostEstimator
 }
 
 // check returns a 413 error if the write is too expensive. The handler reports a malformed request.
@@ -161,7 +160,7 @@ func (w write) check(stored runtime.Object) error {
 		return w.estimator().Check(kind, w.body, stored)
 	}
 	// The cost of the other patch types does not depend on the schema.
-	if err := patchcost.NewEstimator(nil).Check(kind, w.body, stored); err != nil || small {
+	if err := patch.NewCostEstimator(nil).Check(kind, w.body, stored); err != nil || small {
 		return err
 	}
 	return w.checkResult(stored, applyPatch(kind, w.body, encoded), runtime.ContentTypeJSON)
@@ -194,14 +193,14 @@ func (w write) checkResult(stored runtime.Object, encoded []byte, mediaType stri
 	if err != nil {
 		return err
 	}
-	if items > patchcost.MaxKeyed {
+	if items > patch.MaxKeyed {
 		if before, err := w.estimator().Keyed(stored); err != nil || items > before {
 			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf(
 				"An object can have at most %d individually owned list items and map entries, got %d: make large lists and maps atomic in the schema",
-				patchcost.MaxKeyed, items))
+				patch.MaxKeyed, items))
 		}
 	}
-	if managers := result.GetManagedFields(); patchcost.TooManyOwned(managers) {
+	if managers := result.GetManagedFields(); patch.TooManyOwned(managers) {
 		if before, err := meta.Accessor(stored); err != nil || !reflect.DeepEqual(managers, before.GetManagedFields()) {
 			return apierrors.NewRequestEntityTooLargeError("metadata.managedFields has too many fields: omit it from the request")
 		}

@@ -14,11 +14,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/listcache"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
-	"github.com/pinnace-io/pinnace/pkg/server/listcache"
 )
 
 // isCacheable reports whether a resource that is listed as stored meets the requirements of listcache.New. Without a watch cache,
@@ -51,7 +51,7 @@ func groupCacheSize(s runtime.ObjectCreater, apis []API) int {
 			groups++
 		}
 	}
-	return gctuner.CacheSize(listcache.DefaultSize) / max(groups, 1)
+	return memory.CacheSize(listcache.DefaultSize) / max(groups, 1)
 }
 
 // cacheableVersions returns an empty object in the hub version of each cacheable kind in a.ListedAsStored. Other versions come from

@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
@@ -115,7 +115,7 @@ func provideSchemas(service *restful.WebService, converter managedfields.TypeCon
 	for _, route := range routesEndingIn(service, "") {
 		if next := route.Function; route.Method == http.MethodPut || route.Method == http.MethodPatch {
 			route.Function = func(r *restful.Request, w *restful.Response) {
-				ctx := registryctx.With(r.Request.Context(), registryctx.Schemas{TypeConverter: converter})
+				ctx := requestctx.With(r.Request.Context(), requestctx.Schemas{TypeConverter: converter})
 				r.Request = r.Request.WithContext(ctx)
 				next(r, w)
 			}

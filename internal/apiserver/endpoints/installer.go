@@ -27,17 +27,15 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/documents"
-	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/apiserver/listcache"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/server/listcache"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // API is an API group with its REST storage.
@@ -63,7 +61,7 @@ type Config struct {
 	Generic *genericapiserver.Config
 	Scheme  *scheme.Scheme
 	// Watches receives a route for each resource that can be watched.
-	Watches watchhandler.Routes
+	Watches WatchRoutes
 	// Proxied is true if clients reach the server through kube-aggregator.
 	Proxied bool
 	// Foreign holds resources that have a scheme of their own. Their group versions are recorded in Delegated, unless they are served.
@@ -91,21 +89,21 @@ type installer struct {
 	// groupCacheSize is the size of the list cache of each group that is not ServedAsStored. It is set by the install method.
 	groupCacheSize int
 	// costs estimates the cost of patches and of tracking managedFields. It is set by the install method.
-	costs *patchcost.Estimator
+	costs *patch.CostEstimator
 	// watches receives a route for each resource that can be watched.
-	watches watchhandler.Routes
+	watches WatchRoutes
 	proxied bool
 	foreign []*genericapi.APIGroupVersion
 }
 
 func (i installer) install(apis []API) error {
-	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), gctuner.CacheSize(listcache.DefaultSize))
+	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), memory.CacheSize(listcache.DefaultSize))
 	i.groupCacheSize = groupCacheSize(i.scheme, apis)
 	if warnings := newDeprecations(i.scheme, apis); len(warnings) > 0 {
 		i.server.Handler.GoRestfulContainer.Filter(warnings.filter)
 	}
 	i.server.Handler.GoRestfulContainer.Filter(storage.ShardSelectorFilter)
-	i.costs = patchcost.NewEstimator(patchcost.SetsOf(i.config.OpenAPIV3Config.Definitions))
+	i.costs = patch.NewCostEstimator(patch.SetsOf(i.config.OpenAPIV3Config.Definitions))
 	checker := quantities.NewChecker(i.scheme.Scheme, clientscheme.Scheme) // the last has the test kinds
 	i.server.Handler.GoRestfulContainer.Filter(checker.Filter(i.config.MaxRequestBodyBytes, i.config.Serializer))
 	i.server.Handler.GoRestfulContainer.Filter(patch.NewLimiter(i.scheme, i.costs, checker).Filter)

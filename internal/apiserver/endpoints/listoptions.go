@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // adaptListOptions documents and decodes the query options of a computed resource.
@@ -41,7 +41,7 @@ func (i installer) adaptListOptions(service *restful.WebService, plural string, 
 				responsewriters.ErrorNegotiated(apierrors.NewBadRequest(err.Error()), i.scheme.Codecs, gv, w, r.Request)
 				return
 			}
-			ctx := registryctx.With(r.Request.Context(), registryctx.ListOptions{Object: options})
+			ctx := requestctx.With(r.Request.Context(), requestctx.ListOptions{Object: options})
 			r.Request = r.Request.WithContext(ctx)
 			next(r, w)
 		}

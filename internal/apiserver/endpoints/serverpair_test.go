@@ -37,12 +37,11 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
-	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/watchhandler"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -107,10 +106,10 @@ func newServerPair(t *testing.T) *serverPair {
 		return running
 	}
 
-	routes := watchhandler.NewRoutes()
+	routes := NewWatchRoutes()
 	require.NoError(t, Install(server, Config{Generic: config, Scheme: s, Watches: routes}, []API{api}))
 	// The APIServingWithRoutine feature gate adds this filter, which must not end shared watches.
-	pair.optimized = serve(routine.WithRoutine(watchhandler.WithRoutes(server.Handler.Director, routes), config.LongRunningFunc))
+	pair.optimized = serve(routine.WithRoutine(WithWatchRoutes(server.Handler.Director, routes), config.LongRunningFunc))
 
 	group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
 	group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor

@@ -11,8 +11,8 @@ import (
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
 type storeWithShortNames struct{ *genericregistry.Store }
@@ -39,7 +39,7 @@ func TestStorageWrappersHideOnlyKnownMethods(t *testing.T) {
 			"WatchPredicate",
 		}},
 		// kube-apiserver's RBAC storage also hides DeleteReturnsDeletedObject and GetResetFields.
-		"endpoint in pkg/authz/rbac/guard.go": {guarded["roles"], []string{
+		"endpoint in internal/authz/rbac/guard.go": {guarded["roles"], []string{
 			"CompleteWithOptions", "DeleteReturnsDeletedObject", "GetCreateStrategy", "GetDeleteStrategy",
 			"GetResetFields", "GetUpdateStrategy", "ListPredicate", "ShortNames", "WatchPredicate",
 		}},

@@ -11,14 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
 )
 
 // dropOversizedManagedFields clears client-supplied managedFields that are too expensive to decode, so that the field manager
 // uses the stored managedFields. This cannot be an admission plugin, because the field manager runs before admission.
 func dropOversizedManagedFields(object runtime.Object) {
-	if metadata := document.ObjectMeta(object); metadata != nil && patchcost.TooManyOwned(metadata.ManagedFields) {
+	if metadata := document.ObjectMeta(object); metadata != nil && patch.TooManyOwned(metadata.ManagedFields) {
 		metadata.ManagedFields = nil
 	}
 }
@@ -47,12 +47,12 @@ func (c limitedConvertor) ConvertToVersion(object runtime.Object, gv runtime.Gro
 	return converted, err
 }
 
-// sizeLimitedConverter returns an error for an object that exceeds the patchcost.MaxKeyed limit. An update of such an object
+// sizeLimitedConverter returns an error for an object that exceeds the patch.MaxKeyed limit. An update of such an object
 // still succeeds, but leaves managedFields unchanged. kube-apiserver stops tracking fields at about twice that size, when
 // managedFields no longer fit in etcd.
 type sizeLimitedConverter struct {
 	managedfields.TypeConverter
-	costs *patchcost.Estimator
+	costs *patch.CostEstimator
 }
 
 func (c sizeLimitedConverter) ObjectToTyped(object runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
@@ -60,8 +60,8 @@ func (c sizeLimitedConverter) ObjectToTyped(object runtime.Object, options ...ty
 	if err != nil {
 		return nil, err
 	}
-	if items > patchcost.MaxKeyed {
-		return nil, fmt.Errorf("too many list items and map entries to track in managedFields: got %d, limit is %d", items, patchcost.MaxKeyed)
+	if items > patch.MaxKeyed {
+		return nil, fmt.Errorf("too many list items and map entries to track in managedFields: got %d, limit is %d", items, patch.MaxKeyed)
 	}
 	return c.TypeConverter.ObjectToTyped(object, options...)
 }

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/applyconfigurations"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // sizeLimitedConverter relies on how upstream's field manager handles an error of its type converter.
@@ -25,7 +25,7 @@ func TestOversizedUpdateKeepsStoredManagedFields(t *testing.T) {
 	empty := &corev1.ConfigMap{}
 	empty.SetGroupVersionKind(kind)
 	converter := applyconfigurations.NewTypeConverter(s)
-	costs := patchcost.NewEstimator(nil)
+	costs := patch.NewCostEstimator(nil)
 	require.NoError(t, costs.Register(converter, empty))
 	limited := sizeLimitedConverter{converter, costs}
 	manager, err := managedfields.NewDefaultFieldManager(limited, s, s, s, kind, kind.GroupVersion(), "", nil)
@@ -40,11 +40,11 @@ func TestOversizedUpdateKeepsStoredManagedFields(t *testing.T) {
 
 	large := stored.DeepCopy()
 	large.ManagedFields = nil
-	for i := range patchcost.MaxKeyed {
+	for i := range patch.MaxKeyed {
 		large.Data["key-"+strconv.Itoa(i)] = "value"
 	}
 	updated := manager.UpdateNoErrors(stored.DeepCopy(), large, "updater").(*corev1.ConfigMap)
-	if got, want := len(updated.Data), patchcost.MaxKeyed+1; got != want {
+	if got, want := len(updated.Data), patch.MaxKeyed+1; got != want {
 		t.Errorf("the updated object has %d entries, want %d", got, want)
 	}
 	if diff := cmp.Diff(stored.ManagedFields, updated.ManagedFields); diff != "" {

@@ -18,13 +18,13 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/documents"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/unvalidated"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // NewTypeConverter builds the field manager's type converter from the OpenAPI schemas of the given groups. It also registers
 // those schemas with the patch cost estimator.
-func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, costs *patchcost.Estimator) (managedfields.TypeConverter, error) {
+func NewTypeConverter(config *common.OpenAPIV3Config, s *scheme.Scheme, groups []scheme.Served, costs *patch.CostEstimator) (managedfields.TypeConverter, error) {
 	var kinds []schema.GroupVersionKind
 	hasCRD := map[schema.GroupKind]bool{}
 	for _, group := range groups {

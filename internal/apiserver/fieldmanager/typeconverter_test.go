@@ -27,6 +27,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/unvalidated"
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/parity/fuzz"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -34,7 +35,6 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	generatedopenapi "github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.TypeConverter) {
@@ -43,7 +43,7 @@ func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.Ty
 	require.NoError(t, err)
 	config := genericapiserver.NewConfig(s.Codecs)
 	openapi.Apply(config, s, native(), generatedopenapi.GetOpenAPIDefinitions)
-	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), patchcost.NewEstimator(nil))
+	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), patch.NewCostEstimator(nil))
 	require.NoError(t, err)
 	ours = converter
 	return s, ours, converter.(sizeLimitedConverter).TypeConverter.(*unvalidated.Converter).TypeConverter

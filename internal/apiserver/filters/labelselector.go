@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/labelselector"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 const (
@@ -42,7 +42,7 @@ func WithLabelSelectorTruncation(next http.Handler) http.Handler {
 func truncateSelector(r *http.Request) *http.Request {
 	query := r.URL.Query()
 	for _, selector := range query[labelSelectorParameter] {
-		if err := labelselector.Check(selector); err != nil {
+		if err := builtin.CheckLabelSelector(selector); err != nil {
 			query.Set(labelSelectorParameter, selector[:min(len(selector), truncatedSelector)])
 			r = r.Clone(context.WithValue(r.Context(), selectorErrorKey{}, apierrors.NewBadRequest(err.Error())))
 			r.URL.RawQuery = query.Encode()

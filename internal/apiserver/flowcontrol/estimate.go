@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/util/flowcontrol/fairqueuing"
 	flowcontrolrequest "k8s.io/apiserver/pkg/util/flowcontrol/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // Handle implements utilflowcontrol.Interface. It treats a LIST that selects a single object by name as a GET. For other LISTs,
@@ -26,7 +26,7 @@ func (c *controller) Handle(
 	estimate func() flowcontrolrequest.WorkEstimate, noteQueued fairqueuing.QueueNoteFn, execute func(),
 ) {
 	// A flow schema cannot require both a name and a group, so keep other users with the server's name from matching it.
-	if u := digest.User; u.GetName() == user.APIServerUser && !serveruser.Is(u) {
+	if u := digest.User; u.GetName() == user.APIServerUser && !requestctx.IsServerUser(u) {
 		digest.User = &user.DefaultInfo{Name: "client:" + u.GetName(), Groups: u.GetGroups()}
 	}
 	if digest.RequestInfo.Verb == "list" && digest.RequestInfo.Name != "" { // kubectl wait sends such LISTs

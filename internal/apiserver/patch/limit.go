@@ -1,10 +1,14 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package patch rejects PATCH requests that would take too much CPU time to apply.
+// Package patch rejects PATCH requests that would take too much CPU time to apply. Applying a patch cannot be canceled, and its
+// cost is not linear in its size, so the request size limit does not bound it.
 //
 // The cost depends on both the patch and the stored object. Limiter.Filter records the patch in the request context, and the
 // storage decorator WithCostLimit checks it just before it is applied. See ADR 0012.
+//
+// The estimates model k8s.io/apimachinery/pkg/util/strategicpatch, gopkg.in/evanphx/json-patch.v4 and
+// sigs.k8s.io/structured-merge-diff/v6, and must be reviewed when those change.
 package patch
 
 import (
@@ -29,7 +33,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 // patch holds a copy of a PATCH request body. The handler has read the whole body by the time it calls the storage.
@@ -79,12 +82,12 @@ func WithCheck(ctx context.Context, check func(stored runtime.Object) error) con
 // Limiter records patches for WithCostLimit.
 type Limiter struct {
 	scheme     *scheme.Scheme
-	costs      *patchcost.Estimator
+	costs      *CostEstimator
 	quantities *quantities.Checker
 }
 
 // NewLimiter returns a Limiter for the kinds in s.
-func NewLimiter(s *scheme.Scheme, costs *patchcost.Estimator, checker *quantities.Checker) Limiter {
+func NewLimiter(s *scheme.Scheme, costs *CostEstimator, checker *quantities.Checker) Limiter {
 	return Limiter{scheme: s, costs: costs, quantities: checker}
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 func TestCostDependsOnRequestedVersion(t *testing.T) {
@@ -37,11 +36,11 @@ func TestCostDependsOnRequestedVersion(t *testing.T) {
 		return nil
 	})
 	require.NoError(t, err)
-	limiter := NewLimiter(&scheme.Scheme{Scheme: s, Convertor: s}, patchcost.NewEstimator(nil), quantities.NewChecker(s))
+	limiter := NewLimiter(&scheme.Scheme{Scheme: s, Convertor: s}, NewCostEstimator(nil), quantities.NewChecker(s))
 	check := func(version string) error {
 		p := &patch{kind: types.ApplyYAMLPatchType, target: kind.WithVersion(version), Limiter: limiter}
 		p.body.WriteString("{}")
-		return p.checkCost(&appsv1.ControllerRevision{Revision: patchcost.MaxKeyed + 1})
+		return p.checkCost(&appsv1.ControllerRevision{Revision: MaxKeyed + 1})
 	}
 	if err := check("v1"); err != nil {
 		t.Errorf("v1: %v", err)

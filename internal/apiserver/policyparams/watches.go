@@ -23,7 +23,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (

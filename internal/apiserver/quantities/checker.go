@@ -24,7 +24,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // cborPrefix is the tag with which Kubernetes begins a CBOR document.
@@ -71,7 +71,7 @@ func NewChecker(schemes ...*runtime.Scheme) *Checker {
 // The server's own writes pass, because they repeat what is stored.
 func (c *Checker) Filter(maxBodyBytes int64, s runtime.NegotiatedSerializer) restful.FilterFunction {
 	return func(r *restful.Request, w *restful.Response, chain *restful.FilterChain) {
-		if route := r.SelectedRoute(); route != nil && decodesBody(route) && r.Request.Body != nil && !serveruser.In(r.Request.Context()) {
+		if route := r.SelectedRoute(); route != nil && decodesBody(route) && r.Request.Body != nil && !requestctx.HasServerUser(r.Request.Context()) {
 			mediaType, _, _ := strings.Cut(r.Request.Header.Get("Content-Type"), ";")
 			target, _ := route.Metadata()[genericapi.RouteMetaGVK].(metav1.GroupVersionKind)
 			body := filters.PeekBody(r.Request, maxBodyBytes)

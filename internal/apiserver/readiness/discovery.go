@@ -16,8 +16,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/util/responsewriter"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (
@@ -34,7 +34,7 @@ const (
 func WithDiscoveryOnlyWhenReady(handler http.Handler, serializer runtime.NegotiatedSerializer) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Readiness can depend on a post-start hook that uses discovery.
-		if !isDiscovery(r) || serveruser.In(r.Context()) || becomesReady(r.Context(), handler) {
+		if !isDiscovery(r) || requestctx.HasServerUser(r.Context()) || becomesReady(r.Context(), handler) {
 			handler.ServeHTTP(w, r)
 			return
 		}

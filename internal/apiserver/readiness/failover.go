@@ -12,8 +12,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const failoverInterval = 2 * time.Second
@@ -28,7 +28,7 @@ type Failover struct {
 // TrackWatches lets Run end the watches of next. The server's own stay, because they cannot move.
 func (f *Failover) TrackWatches(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if info, found := request.RequestInfoFrom(r.Context()); !found || info.Verb != "watch" || serveruser.In(r.Context()) {
+		if info, found := request.RequestInfoFrom(r.Context()); !found || info.Verb != "watch" || requestctx.HasServerUser(r.Context()) {
 			next.ServeHTTP(w, r)
 			return
 		}

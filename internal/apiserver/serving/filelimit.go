@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // maxReserve caps the two ranges of file descriptors that fileLimitListener reserves. Each range holds one eighth of the open
@@ -102,7 +102,7 @@ func WithConnectionLimit(next http.Handler, s runtime.NegotiatedSerializer) http
 }
 
 func mayUseReserve(r *http.Request) bool {
-	if serveruser.In(r.Context()) {
+	if requestctx.HasServerUser(r.Context()) {
 		return true
 	}
 	return slices.Contains([]string{"/livez", "/readyz", "/healthz", "/metrics"}, r.URL.Path)

@@ -19,11 +19,11 @@ import (
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // Config configures the storage of all served resources.

@@ -10,9 +10,9 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/storage"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/sharedwatch"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
-	"github.com/pinnace-io/pinnace/pkg/server/sharedwatch"
 )
 
 // restOptionsGetter replaces the default storage decorator with the backend's.

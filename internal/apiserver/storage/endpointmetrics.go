@@ -13,7 +13,7 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 )
 
 // endpointTimeout keeps a scrape well below Prometheus's default timeout of 10 seconds.

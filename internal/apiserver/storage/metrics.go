@@ -13,7 +13,7 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 )
 
 // quotaCollector exports the etcd quota, so that free space can be computed from apiserver_storage_size_bytes.

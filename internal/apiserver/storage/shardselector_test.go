@@ -22,9 +22,9 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/storage"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
 type emptyStorage struct{ storage.Interface }
@@ -66,7 +66,7 @@ func newContainer(seen *route, actions ...string) http.Handler {
 
 func TestShardSelector(t *testing.T) {
 	t.Parallel()
-	if _, err := options.NewStandalone(); err != nil { // enables the ShardedListAndWatch feature gate
+	if err := utilfeature.DefaultMutableFeatureGate.Set("ShardedListAndWatch=true"); err != nil {
 		t.Fatal(err)
 	}
 	const (
@@ -132,7 +132,7 @@ func TestShardSelector(t *testing.T) {
 
 func TestUpstreamReturns500ForMalformedShardSelector(t *testing.T) {
 	t.Parallel()
-	_, err := options.NewStandalone() // enables the ShardedListAndWatch feature gate
+	err := utilfeature.DefaultMutableFeatureGate.Set("ShardedListAndWatch=true")
 	require.NoError(t, err)
 	const selector = "shardRange("
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/?shardSelector="+selector, nil)

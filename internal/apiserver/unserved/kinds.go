@@ -14,7 +14,7 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
-	"github.com/pinnace-io/pinnace/internal/crd/customkinds"
+	"github.com/pinnace-io/pinnace/internal/apiserver/customkinds"
 )
 
 const (

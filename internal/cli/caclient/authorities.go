@@ -16,7 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -131,5 +131,5 @@ func KeyIDs(authority *pkiv1alpha1.CertificateAuthority, phase pkiv1alpha1.KeyPh
 
 // UsesSigner reports whether a CA signs for a signer name.
 func UsesSigner(authority *pkiv1alpha1.CertificateAuthority, signer string) bool {
-	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, signername.Wildcard(signer))
+	return slices.Contains(authority.Status.SignerNames, signer) || slices.Contains(authority.Status.SignerNames, certificates.SignerWildcard(signer))
 }

@@ -21,7 +21,7 @@ import (
 	bootstraputil "k8s.io/cluster-bootstrap/token/util"
 	secretutil "k8s.io/cluster-bootstrap/util/secrets"
 
-	"github.com/pinnace-io/pinnace/internal/kube/bootstraptoken"
+	"github.com/pinnace-io/pinnace/internal/authn/bootstraptoken"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )

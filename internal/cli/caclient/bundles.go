@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -59,7 +59,7 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 			continue // a bundle without a signer is not trusted, because anyone who may create bundles can write one
 		}
 		if strings.HasSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath) {
-			signer = signername.Wildcard(signer)
+			signer = certificates.SignerWildcard(signer)
 		}
 		// Use a parser that is as lenient as the server's validation. Otherwise one unusual bundle would break the commands for all
 		// signers.
@@ -103,7 +103,7 @@ func (b Bundles) Roots(signer string) []*x509.Certificate {
 	if roots := b.roots[signer]; len(roots) > 0 {
 		return roots
 	}
-	return b.roots[signername.Wildcard(signer)]
+	return b.roots[certificates.SignerWildcard(signer)]
 }
 
 // Signers returns the sorted names of the signers that have roots.

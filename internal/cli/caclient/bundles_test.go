@@ -13,14 +13,14 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func TestBundlesRoots(t *testing.T) {
 	t.Parallel()
 	bundle := func(name, signer, root, trailer string) certificatesv1.ClusterTrustBundle {
-		ca, err := pki.NewCA(pki.CertificateConfig{Name: root, NotAfter: time.Now().Add(time.Hour)})
+		ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: root, NotAfter: time.Now().Add(time.Hour)})
 		require.NoError(t, err)
 		return certificatesv1.ClusterTrustBundle{
 			ObjectMeta: metav1.ObjectMeta{Name: name},

@@ -13,8 +13,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -58,10 +58,10 @@ func (a Authorities) KeyCRLs(ctx context.Context, name string) ([]KeyCRL, error)
 }
 
 func describeCRL(crl *x509.RevocationList, issuers certrecords.IssuerSet) KeyCRL {
-	result := KeyCRL{KeyID: certid.Hash(fmt.Append(nil, crl.RawIssuer, crl.AuthorityKeyId)), DER: crl.Raw}
+	result := KeyCRL{KeyID: certs.Hash(fmt.Append(nil, crl.RawIssuer, crl.AuthorityKeyId)), DER: crl.Raw}
 	for _, key := range issuers.Find(certrecords.Name(crl.RawIssuer), func() []byte { return crl.AuthorityKeyId }) {
 		result.KeyID = key.ID
-		if roots, _, err := userfile.Certificates([]byte(key.Root)); err == nil && certid.Key(roots[0]) != key.ID {
+		if roots, _, err := userfile.Certificates([]byte(key.Root)); err == nil && certs.KeyID(roots[0]) != key.ID {
 			result.Root = roots[0].Subject.String()
 		}
 	}

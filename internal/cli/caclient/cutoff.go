@@ -15,12 +15,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // CutOff is what would stop working after a planned removal.
@@ -48,7 +47,7 @@ func (a *Authorities) CutOff(ctx context.Context, plan Removal) (result CutOff, 
 	}
 	// This also finds a copy of an earlier admin.kubeconfig, whose certificate has no record.
 	if login := a.client.LoginCertificate(); login != nil && plan.hasSigned(login) {
-		machines[certid.Serial(login.SerialNumber)] = login.Subject.String() + ": your own login is from the previous key"
+		machines[certs.Serial(login.SerialNumber)] = login.Subject.String() + ": your own login is from the previous key"
 	}
 	result.Machines = slices.Collect(maps.Values(machines))
 	credentials, err := a.ACMECredentialsWithoutNewRoot(ctx, plan.CertificateAuthority)
@@ -78,7 +77,7 @@ func (a *Authorities) ACMECredentialsWithoutNewRoot(ctx context.Context, authori
 	var generated time.Time
 	roots, _ := rootsOf(authority)
 	for _, root := range roots {
-		if t := root.NotBefore.Add(certgen.Backdate); t.After(generated) {
+		if t := root.NotBefore.Add(certs.Backdate); t.After(generated) {
 			generated = t
 		}
 	}
@@ -152,7 +151,7 @@ func (k Keys) isInGracePeriod(record *pkiv1alpha1.IssuedCertificate, now time.Ti
 	if record.Spec.SelfRenewal == nil || record.State(now) != pkiv1alpha1.StateExpired {
 		return false
 	}
-	for _, signer := range []string{record.Spec.SignerName, signername.Wildcard(record.Spec.SignerName)} {
+	for _, signer := range []string{record.Spec.SignerName, certificates.SignerWildcard(record.Spec.SignerName)} {
 		for _, authority := range k.list.Items {
 			if slices.Contains(authority.Status.SignerNames, signer) {
 				return now.Sub(record.Spec.NotAfter.Time) <= authority.Status.RenewalGracePeriods[signer].Duration
@@ -180,5 +179,5 @@ func (a *Authorities) newServerRootSince(ctx context.Context, plan Removal) (tim
 	if !mayCertifyServer {
 		return time.Time{}, nil
 	}
-	return active.NotBefore.Add(certgen.Backdate), nil
+	return active.NotBefore.Add(certs.Backdate), nil
 }

@@ -17,13 +17,12 @@ import (
 	bootstraputil "k8s.io/cluster-bootstrap/token/util"
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // Grants returns the state of all tokens and ACME credentials.
-func (c *Client) Grants(ctx context.Context) (report grantreport.Report, _ error) {
+func (c *Client) Grants(ctx context.Context) (report grantstate.Report, _ error) {
 	pki, err := c.PKI()
 	if err != nil {
 		return report, err
@@ -33,9 +32,9 @@ func (c *Client) Grants(ctx context.Context) (report grantreport.Report, _ error
 		if err != nil {
 			return report, err
 		}
-		return grantreport.OfCredentials(list.Items), nil
+		return grantstate.ReportCredentials(list.Items), nil
 	}
-	content, err := pki.RESTClient().Get().AbsPath(grantreport.Path).DoRaw(ctx)
+	content, err := pki.RESTClient().Get().AbsPath(grantstate.ReportPath).DoRaw(ctx)
 	if err == nil {
 		err = json.Unmarshal(content, &report)
 	}
@@ -43,7 +42,7 @@ func (c *Client) Grants(ctx context.Context) (report grantreport.Report, _ error
 }
 
 // Grants is like the Client's method.
-func (a *Authorities) Grants(ctx context.Context) (grantreport.Report, error) {
+func (a *Authorities) Grants(ctx context.Context) (grantstate.Report, error) {
 	return a.client.Grants(ctx)
 }
 

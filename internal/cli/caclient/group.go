@@ -9,7 +9,7 @@ import (
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/kube/renamedclient"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 )
 
@@ -30,7 +30,7 @@ type Group struct {
 }
 
 func newGroup(config *rest.Config, name, pkiGroup string, report Reporter) (*Group, error) {
-	client, err := renamedclient.ForKinds(config, certificatesv1.SchemeGroupVersion, name,
+	client, err := kubegroups.NewRenamedClientForKinds(config, certificatesv1.SchemeGroupVersion, name,
 		&certificatesv1.CertificateSigningRequest{}, &certificatesv1.CertificateSigningRequestList{},
 		&certificatesv1.ClusterTrustBundle{}, &certificatesv1.ClusterTrustBundleList{},
 	)

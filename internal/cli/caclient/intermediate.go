@@ -13,9 +13,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -64,7 +63,7 @@ func (a *Authorities) Import(ctx context.Context, name string, certificates []*x
 	atOnce := publishFor != nil && *publishFor == 0 && !chain[0].NotBefore.After(time.Now())
 	authority, err = a.await(ctx, authority, "put the certificate to use", func(authority *pkiv1alpha1.CertificateAuthority) bool {
 		return !authority.Status.Progressing && slices.ContainsFunc(authority.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool {
-			return key.ID == certid.Key(chain[0]) && slices.EqualFunc(certrecords.ChainOf(key), chain, (*x509.Certificate).Equal) &&
+			return key.ID == certs.KeyID(chain[0]) && slices.EqualFunc(certrecords.ChainOf(key), chain, (*x509.Certificate).Equal) &&
 				(key.Phase == pkiv1alpha1.KeyActive || (!atOnce && key.NextPhaseTime != nil))
 		})
 	})
@@ -88,5 +87,5 @@ func (a *Authorities) post(ctx context.Context, name, subresource string, comple
 // IsIntermediate reports whether another CA has certified a key.
 func IsIntermediate(key pkiv1alpha1.AuthorityKey) bool {
 	chain := certrecords.ChainOf(key)
-	return len(chain) > 0 && (certid.Key(chain[0]) != key.ID || certgen.CA{Chain: chain}.IsIntermediate())
+	return len(chain) > 0 && (certs.KeyID(chain[0]) != key.ID || certs.CA{Chain: chain}.IsIntermediate())
 }

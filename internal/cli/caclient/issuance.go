@@ -12,8 +12,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // Issue creates a CertificateIssuance. If the signer's policy refuses it, the error is a *RefusedError.

@@ -16,8 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -75,7 +75,7 @@ func (r Removal) CheckBundles(bundles []PublishedBundle) error {
 	var errs []error
 	for _, bundle := range bundles {
 		if slices.ContainsFunc(bundle.roots, func(root *x509.Certificate) bool {
-			id := certid.Key(root)
+			id := certs.KeyID(root)
 			current := slices.ContainsFunc(r.Status.Keys, func(key pkiv1alpha1.AuthorityKey) bool { return key.ID == id })
 			removedEarlier := !current && bundle.Authority == r.Name && r.Status.Generated && keyring.IsGeneratedName(root.Subject, r.Name)
 			return slices.Contains(removed, id) || removedEarlier

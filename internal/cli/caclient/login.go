@@ -18,7 +18,7 @@ import (
 	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // ServerRoots returns the current root certificates of a standalone server's own CA. The result is empty if that CA did not issue

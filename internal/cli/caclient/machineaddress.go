@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // handshakeTimeout is short, because a firewall may drop the user's packets to an address that is meant for machines.

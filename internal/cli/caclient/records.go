@@ -20,7 +20,7 @@ import (
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -60,7 +60,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 	hasName := func(text string) bool {
 		return strings.Contains(strings.ToLower(text), strings.ToLower(f.Name)) || strings.Contains(comparableName(text), comparableName(f.Name))
 	}
-	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == signername.Wildcard(spec.SignerName)) &&
+	return (f.Signer == "" || f.Signer == spec.SignerName || f.Signer == certificates.SignerWildcard(spec.SignerName)) &&
 		(f.Requester == "" || f.Requester == spec.Requester) &&
 		(f.ACME == "" || f.ACME == spec.Request.ACMEAccount || f.ACME == spec.Request.ACMECredential) &&
 		(!f.Native || spec.Request.Native) &&

@@ -14,11 +14,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // Renewal identifies a valid certificate that has replaced an older certificate.
@@ -47,7 +47,7 @@ func findRenewals(
 	byNames := map[string][]issuance{}
 	err := EachRecord(ctx, pki, Filter{Signer: filter.Signer, Name: filter.Name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
 		spec := record.Spec
-		names := certid.Hash(fmt.Appendf(nil, "%q %q %q", spec.SignerName, spec.Subject, slices.Sorted(slices.Values(spec.SubjectAltNames))))
+		names := certs.Hash(fmt.Appendf(nil, "%q %q %q", spec.SignerName, spec.Subject, slices.Sorted(slices.Values(spec.SubjectAltNames))))
 		byNames[names] = append(byNames[names], newIssuance(record, filter.Issuers.StateOf(record, now)))
 		return nil
 	})
@@ -87,7 +87,7 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 	}
 	i.revision, _ = strconv.ParseUint(record.ResourceVersion, 10, 64)
 	if certificate, err := x509.ParseCertificate(spec.Certificate); err == nil {
-		i.key = certid.Key(certificate)
+		i.key = certs.KeyID(certificate)
 	}
 	return i
 }

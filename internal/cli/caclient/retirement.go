@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -69,7 +69,7 @@ func (a *Authorities) isRemoved(ctx context.Context, removal Removal) bool {
 	}
 	current, _ := address.server().RootsOfCA(ctx, active)
 	return len(current) > 0 && !slices.ContainsFunc(current, func(root *x509.Certificate) bool {
-		return slices.Contains(removal.RemovedIDs(), certid.Key(root))
+		return slices.Contains(removal.RemovedIDs(), certs.KeyID(root))
 	})
 }
 
@@ -77,7 +77,7 @@ func (a *Authorities) isRemoved(ctx context.Context, removal Removal) bool {
 func (r Removal) rootsAndActive() (roots []*x509.Certificate, active *x509.Certificate) {
 	roots, _ = rootsOf(r.CertificateAuthority)
 	for _, root := range roots {
-		if slices.Contains(KeyIDs(r.CertificateAuthority, pkiv1alpha1.KeyActive), certid.Key(root)) {
+		if slices.Contains(KeyIDs(r.CertificateAuthority, pkiv1alpha1.KeyActive), certs.KeyID(root)) {
 			active = root
 		}
 	}

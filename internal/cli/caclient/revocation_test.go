@@ -20,8 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -55,9 +55,9 @@ func TestRevokeReportsTheCause(t *testing.T) {
 // A user who cannot read CertificateRevocations or IssuedCertificates must still detect a revocation, by using the CRL.
 func TestCheckRevocationWithCRL(t *testing.T) {
 	t.Parallel()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("web-ca", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("web-ca", time.Now(), 0), key)
 	require.NoError(t, err)
 	leaf, err := ca.Sign(&x509.Certificate{SerialNumber: big.NewInt(7)}, key.Public())
 	require.NoError(t, err)

@@ -17,7 +17,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // RevokedError means that a certificate is revoked.
@@ -42,9 +42,9 @@ func (g *Group) CheckRevocation(ctx context.Context, chain, roots []*x509.Certif
 	if g.pki == nil {
 		return nil // only Pinnace revokes certificates
 	}
-	serial, noRevocation := certid.Serial(chain[0].SerialNumber), false
+	serial, noRevocation := certs.Serial(chain[0].SerialNumber), false
 	if issuer := RootOf(chain[:1], slices.Concat(chain[1:], roots)); issuer != nil {
-		switch revocation, err := g.pki.CertificateRevocations().Get(ctx, serial+"."+certid.Key(issuer), metav1.GetOptions{}); {
+		switch revocation, err := g.pki.CertificateRevocations().Get(ctx, serial+"."+certs.KeyID(issuer), metav1.GetOptions{}); {
 		case err == nil:
 			return &RevokedError{Serial: serial, Time: revocation.CreationTimestamp.Time}
 		case apierrors.IsNotFound(err):
@@ -126,7 +126,7 @@ func crlOfIssuer(content []byte, certificate *x509.Certificate) (*x509.Revocatio
 func findInCRL(crl *x509.RevocationList, certificate *x509.Certificate) error {
 	for _, entry := range crl.RevokedCertificateEntries {
 		if entry.SerialNumber.Cmp(certificate.SerialNumber) == 0 {
-			return &RevokedError{Serial: certid.Serial(entry.SerialNumber), Time: entry.RevocationTime}
+			return &RevokedError{Serial: certs.Serial(entry.SerialNumber), Time: entry.RevocationTime}
 		}
 	}
 	return nil

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -39,10 +39,10 @@ func ParseSerial(text string) (string, bool) {
 		return "", false
 	}
 	number, ok := new(big.Int).SetString(strings.NewReplacer(":", "", " ", "", "-", "").Replace(match[1]+match[2]), 16)
-	if !ok || number.BitLen() > 4*certid.MaxSerialDigits {
+	if !ok || number.BitLen() > 4*certs.MaxSerialDigits {
 		return "", false
 	}
-	return certid.Serial(number), true
+	return certs.Serial(number), true
 }
 
 // RevocationTarget returns the revocation spec for a command-line argument. The argument is a certificate file, a kubeconfig file

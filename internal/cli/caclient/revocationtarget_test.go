@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func TestParseSerial(t *testing.T) {
@@ -31,9 +31,9 @@ func TestParseSerial(t *testing.T) {
 
 func TestRevocationTarget(t *testing.T) {
 	t.Chdir(t.TempDir())
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "ca", NotAfter: time.Now().Add(24 * time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "ca", NotAfter: time.Now().Add(24 * time.Hour)})
 	require.NoError(t, err)
-	var pairs [2]pki.KeyPair
+	var pairs [2]servercerts.KeyPair
 	for i := range pairs {
 		if pairs[i], err = ca.IssueClient("ada", nil, time.Hour); err != nil {
 			t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -68,7 +68,7 @@ func (a Authorities) forSigner(ctx context.Context, signer string) (*pkiv1alpha1
 	if err != nil {
 		return nil, fmt.Errorf("finding the CA of signer %s: %w", signer, err)
 	}
-	for _, name := range signername.Covering(signer) {
+	for _, name := range certificates.CoveringSignerNames(signer) {
 		for i := range list.Items {
 			if slices.Contains(list.Items[i].Status.SignerNames, name) {
 				return &list.Items[i], nil

@@ -11,23 +11,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
 // signerProbe finds out whether a CSR waits because its signer is unavailable, such as during a pause. The CSR does not show
 // that, but a dry run of the equivalent CertificateIssuance does.
 type signerProbe struct {
 	// probed is the state of the CSR at the last dry run, or nil.
-	probed *certificaterequests.State
+	probed *csr.State
 	// unavailable is the server's reason, or empty.
 	unavailable string
 }
 
 // update asks once for each state of the CSR, and then only while the signer is unavailable, because each dry run is audited.
-func (p *signerProbe) update(ctx context.Context, g *Group, csr *certificatesv1.CertificateSigningRequest) {
-	state, _ := certificaterequests.StateOf(csr)
-	if g.pkiName == "" || (state != certificaterequests.Pending && state != certificaterequests.Unissued) {
+func (p *signerProbe) update(ctx context.Context, g *Group, request *certificatesv1.CertificateSigningRequest) {
+	state, _ := csr.StateOf(request)
+	if g.pkiName == "" || (state != csr.Pending && state != csr.Unissued) {
 		p.unavailable = ""
 		return
 	}
@@ -35,9 +35,9 @@ func (p *signerProbe) update(ctx context.Context, g *Group, csr *certificatesv1.
 		return
 	}
 	issuance := &pkiv1alpha1.CertificateIssuance{
-		ObjectMeta: metav1.ObjectMeta{Name: csr.Name},
+		ObjectMeta: metav1.ObjectMeta{Name: request.Name},
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
-			Request: csr.Spec.Request, SignerName: csr.Spec.SignerName, Usages: csr.Spec.Usages, ExpirationSeconds: csr.Spec.ExpirationSeconds,
+			Request: request.Spec.Request, SignerName: request.Spec.SignerName, Usages: request.Spec.Usages, ExpirationSeconds: request.Spec.ExpirationSeconds,
 		},
 	}
 	err := g.pki.RESTClient().Post().Resource("certificateissuances").Param("dryRun", metav1.DryRunAll).

@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -141,5 +141,5 @@ func (k Keys) signersOf(authority string) []string {
 
 // mayMatchSigner reports whether a configured signer, which can be a whole domain, overlaps with the filter's.
 func (f Filter) mayMatchSigner(name string) bool {
-	return f.Signer == name || f.Signer == signername.Wildcard(name) || signername.Wildcard(f.Signer) == name
+	return f.Signer == name || f.Signer == certificates.SignerWildcard(name) || certificates.SignerWildcard(f.Signer) == name
 }

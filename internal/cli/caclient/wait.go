@@ -18,8 +18,8 @@ import (
 	csrutil "k8s.io/client-go/util/certificate/csr"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 const (
@@ -110,22 +110,22 @@ func (g *Group) Wait(ctx context.Context, csr *certificatesv1.CertificateSigning
 	}
 }
 
-func (g *Group) progress(csr *certificatesv1.CertificateSigningRequest, signer signerProbe, program string) string {
-	switch state, _ := certificaterequests.StateOf(csr); {
-	case state == certificaterequests.Pending && signer.unavailable == "":
-		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(csr, signer), program, g.ApproveArguments(csr.Name))
-	case state == certificaterequests.Pending, state == certificaterequests.Unissued:
-		return "Waiting for " + awaited(csr, signer)
+func (g *Group) progress(request *certificatesv1.CertificateSigningRequest, signer signerProbe, program string) string {
+	switch state, _ := csr.StateOf(request); {
+	case state == csr.Pending && signer.unavailable == "":
+		return fmt.Sprintf("Waiting for %s. To approve it, run: %s %s", awaited(request, signer), program, g.ApproveArguments(request.Name))
+	case state == csr.Pending, state == csr.Unissued:
+		return "Waiting for " + awaited(request, signer)
 	}
 	return ""
 }
 
 // obstacle returns a sentence, to append to a message, on why this server does not sign an approved CSR. It is empty if no cause is known.
-func (g *Group) obstacle(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) string {
-	if state, _ := certificaterequests.StateOf(csr); state != certificaterequests.Unissued || g.pki == nil {
+func (g *Group) obstacle(ctx context.Context, request *certificatesv1.CertificateSigningRequest) string {
+	if state, _ := csr.StateOf(request); state != csr.Unissued || g.pki == nil {
 		return ""
 	}
-	authority, err := Authorities{pki: g.pki}.forSigner(ctx, csr.Spec.SignerName)
+	authority, err := Authorities{pki: g.pki}.forSigner(ctx, request.Spec.SignerName)
 	switch {
 	case errors.Is(err, errExternalSigner):
 		return ". The server has no such signer: add it to the signers configuration (--signers-config), or run an external signer"
@@ -135,12 +135,12 @@ func (g *Group) obstacle(ctx context.Context, csr *certificatesv1.CertificateSig
 	return ""
 }
 
-func awaited(csr *certificatesv1.CertificateSigningRequest, signer signerProbe) string {
-	switch state, _ := certificaterequests.StateOf(csr); {
-	case state != certificaterequests.Pending:
-		return fmt.Sprintf("signer %s to sign the approved CSR %s", csr.Spec.SignerName, csr.Name)
+func awaited(request *certificatesv1.CertificateSigningRequest, signer signerProbe) string {
+	switch state, _ := csr.StateOf(request); {
+	case state != csr.Pending:
+		return fmt.Sprintf("signer %s to sign the approved CSR %s", request.Spec.SignerName, request.Name)
 	case signer.unavailable != "":
-		return fmt.Sprintf("signer %s to become available for CSR %s", csr.Spec.SignerName, csr.Name)
+		return fmt.Sprintf("signer %s to become available for CSR %s", request.Spec.SignerName, request.Name)
 	}
-	return "approval of CSR " + csr.Name
+	return "approval of CSR " + request.Name
 }

@@ -20,10 +20,10 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 const (
@@ -145,7 +145,7 @@ func SameKey(a, b crypto.PublicKey) bool {
 
 // CreateKey writes a private key to path, which must be s.Key() or s.NextKey(). It never overwrites a file.
 func (s Set) CreateKey(ctx context.Context, path string, key crypto.Signer) error {
-	content, err := certgen.EncodeKey(key, certgen.PKCS8)
+	content, err := certs.EncodeKey(key, certs.PKCS8)
 	if err != nil {
 		return err
 	}

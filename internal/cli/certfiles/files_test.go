@@ -14,13 +14,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-func newPair(t *testing.T) pki.KeyPair {
+func newPair(t *testing.T) servercerts.KeyPair {
 	t.Helper()
-	pair, err := pki.NewCA(pki.CertificateConfig{Name: "test", NotAfter: time.Now().Add(time.Hour)})
+	pair, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "test", NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	return pair
 }
@@ -31,7 +31,7 @@ func write(t *testing.T, path string, content []byte, mode os.FileMode) {
 	require.NoError(t, os.Chmod(path, mode))
 }
 
-func chainOf(t *testing.T, pair pki.KeyPair) []*x509.Certificate {
+func chainOf(t *testing.T, pair servercerts.KeyPair) []*x509.Certificate {
 	t.Helper()
 	chain, _, err := userfile.Certificates(pair.CertPEM)
 	require.NoError(t, err)
@@ -54,7 +54,7 @@ func listing(t *testing.T, s Set) map[string]os.FileMode {
 var swapStepCount = len(Set("").swapSteps(make([]swapFile, 2)))
 
 // filesFor returns the files that a swap to the given pair replaces.
-func filesFor(t *testing.T, s Set, pair pki.KeyPair) []swapFile {
+func filesFor(t *testing.T, s Set, pair servercerts.KeyPair) []swapFile {
 	t.Helper()
 	next, _, err := userfile.PrivateKey(pair.KeyPEM)
 	require.NoError(t, err)

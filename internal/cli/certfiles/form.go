@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // When a file is replaced, its encoding is preserved. The program that reads the file might support only that encoding.
@@ -65,11 +65,11 @@ func encodeKeyLike(path string, key crypto.Signer) ([]byte, error) {
 	_, pkcs8Err := x509.ParsePKCS8PrivateKey(old)
 	traditional := (binary && pkcs8Err != nil) || bytes.Contains(old, []byte("BEGIN RSA PRIVATE KEY")) || bytes.Contains(old, []byte("BEGIN EC PRIVATE KEY"))
 
-	format := certgen.PKCS8
+	format := certs.PKCS8
 	if traditional {
-		format = certgen.Traditional
+		format = certs.Traditional
 	}
-	block, err := certgen.MarshalKey(key, format)
+	block, err := certs.MarshalKey(key, format)
 	if binary {
 		return block.Bytes, err
 	}

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -54,7 +54,7 @@ func TestNewKeyKeepsItsEncoding(t *testing.T) {
 	key, err := ReadKey(s.NextKey())
 	require.NoError(t, err)
 	der, err := x509.MarshalECPrivateKey(key.(*ecdsa.PrivateKey))
-	pkcs8, pkcs8Err := certgen.EncodeKey(key, certgen.PKCS8)
+	pkcs8, pkcs8Err := certs.EncodeKey(key, certs.PKCS8)
 	require.NoError(t, errors.Join(err, pkcs8Err))
 	for name, want := range map[string][]byte{"SEC 1": pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), "DER": der, "PKCS #8": pkcs8} {
 		write(t, s.Key(), want, 0o600)

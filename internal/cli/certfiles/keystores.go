@@ -16,8 +16,8 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // keystore is a file that holds both the private key and the certificate chain.
@@ -89,7 +89,7 @@ func pemKeystore(path string) keystore {
 	return keystore{
 		path: path,
 		encode: func(old []byte, key crypto.Signer, chain []*x509.Certificate) ([]byte, error) {
-			content, err := certgen.EncodeKey(key, certgen.PKCS8)
+			content, err := certs.EncodeKey(key, certs.PKCS8)
 			return slices.Concat(userfile.EncodeCertificates(chain...), content, otherBlocks(old)), err
 		},
 		decode: func(content []byte) (crypto.Signer, []*x509.Certificate) {

@@ -14,8 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func wantError(t *testing.T, err error, text string) {
@@ -26,7 +26,7 @@ func wantError(t *testing.T, err error, text string) {
 }
 
 // withKeystores installs a pair and both keystores.
-func withKeystores(t *testing.T, pair pki.KeyPair) Set {
+func withKeystores(t *testing.T, pair servercerts.KeyPair) Set {
 	t.Helper()
 	s, password := Set(filepath.Join(t.TempDir(), "web")), filepath.Join(t.TempDir(), "password")
 	write(t, password, []byte("sesame\r\nignored\n"), 0o600)

@@ -9,9 +9,9 @@ import (
 	"os"
 	"slices"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // Version identifies the state of the files that a service loads. It has a hash of the content and the modification
@@ -41,7 +41,7 @@ func (s Set) Fingerprint(others ...string) string {
 	for _, path := range append(others, s.hidden(".state"), s.Extras().PasswordFile) {
 		content = fmt.Append(content, hashOf(path))
 	}
-	return certid.Hash(content)
+	return certs.Hash(content)
 }
 
 func hashOf(path string) []string {
@@ -50,7 +50,7 @@ func hashOf(path string) []string {
 		return nil
 	}
 	content, _ := userfile.ReadCredential(path) // the time still shows that an unreadable or large file has changed
-	return []string{certid.Hash(fmt.Append(content, info.ModTime().UnixNano()))}
+	return []string{certs.Hash(fmt.Append(content, info.ModTime().UnixNano()))}
 }
 
 // Includes reports whether v has every file of a later version. A removed file gives a service nothing to load.
@@ -105,12 +105,12 @@ func (s Set) RecordReload(version Version, command string) error {
 	if !record.Includes(version) {
 		record = reloadRecord{Version: version}
 	}
-	record.Commands = append(record.Commands, certid.Hash([]byte(command)))
+	record.Commands = append(record.Commands, certs.Hash([]byte(command)))
 	return s.writeReloadRecord(record)
 }
 
 // IsReloaded reports whether RecordReload was called with these arguments, and with no other version since.
 func (s Set) IsReloaded(version Version, command string) bool {
 	record := s.readReloadRecord()
-	return record.Includes(version) && slices.Contains(record.Commands, certid.Hash([]byte(command)))
+	return record.Includes(version) && slices.Contains(record.Commands, certs.Hash([]byte(command)))
 }

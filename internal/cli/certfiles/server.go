@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // Server returns the server at which the certificate renews itself, or the zero value.
@@ -51,7 +51,7 @@ func (s Set) Sync() Sync {
 // SetSync saves a Sync, and the signer of the installed certificate.
 func (s Set) SetSync(ctx context.Context, certificate *x509.Certificate, signer string, sync Sync) error {
 	return s.updateState(ctx, func(file *stateFile) {
-		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
+		file.State, file.Certificate = file.stateOf(certificate), certs.Hash(certificate.Raw)
 		file.SignerName, file.Sync = cmp.Or(file.SignerName, signer), sync
 	})
 }

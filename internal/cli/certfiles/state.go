@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // State holds information about a certificate that later runs of the command cannot get from the server. A field has its zero
@@ -61,7 +61,7 @@ type stateFile struct {
 }
 
 func (f stateFile) stateOf(certificate *x509.Certificate) State {
-	if f.Certificate != certid.Hash(certificate.Raw) {
+	if f.Certificate != certs.Hash(certificate.Raw) {
 		return State{}
 	}
 	return f.State
@@ -97,7 +97,7 @@ func (s Set) State(certificate *x509.Certificate) State {
 // certificate is discarded.
 func (s Set) UpdateState(ctx context.Context, certificate *x509.Certificate, change func(*State)) error {
 	return s.updateState(ctx, func(file *stateFile) {
-		file.State, file.Certificate = file.stateOf(certificate), certid.Hash(certificate.Raw)
+		file.State, file.Certificate = file.stateOf(certificate), certs.Hash(certificate.Raw)
 		change(&file.State)
 	})
 }
@@ -118,7 +118,7 @@ func (s Set) SetPending(ctx context.Context, pending Pending) error {
 func (s Set) MarkManaged(ctx context.Context, roots []*x509.Certificate) error {
 	return s.updateState(ctx, func(file *stateFile) {
 		for _, root := range roots {
-			if hash := certid.Hash(root.Raw); !slices.Contains(file.Roots, hash) {
+			if hash := certs.Hash(root.Raw); !slices.Contains(file.Roots, hash) {
 				file.Roots = append(file.Roots, hash)
 			}
 		}
@@ -128,5 +128,5 @@ func (s Set) MarkManaged(ctx context.Context, roots []*x509.Certificate) error {
 // IsManaged reports whether a root was passed to MarkManaged.
 func (s Set) IsManaged(root *x509.Certificate) bool {
 	file, _ := s.readState()
-	return slices.Contains(file.Roots, certid.Hash(root.Raw))
+	return slices.Contains(file.Roots, certs.Hash(root.Raw))
 }

@@ -13,8 +13,8 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // trustStoreOf returns the path of the trust store that has the roots in a PEM file.
@@ -69,7 +69,7 @@ func (s Set) updateTrustStore(source string, roots []*x509.Certificate, password
 	var entries []pkcs12.TrustStoreEntry
 	for _, root := range roots {
 		// Java keeps only one entry for each alias, and two roots can have the same subject.
-		entries = append(entries, pkcs12.TrustStoreEntry{Cert: root, FriendlyName: "ca-" + certid.Hash(root.Raw)})
+		entries = append(entries, pkcs12.TrustStoreEntry{Cert: root, FriendlyName: "ca-" + certs.Hash(root.Raw)})
 	}
 	content, err := pkcs12.Modern2023.EncodeTrustStoreEntries(entries, password)
 	if err != nil {

@@ -32,11 +32,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -88,7 +87,7 @@ type model struct {
 	// lock guards the following fields.
 	lock sync.Mutex
 	// cas are the keys of the server's CA, oldest first.
-	cas         []certgen.CA
+	cas         []certs.CA
 	revocations int
 	fault       int
 	retryAfter  string
@@ -116,7 +115,7 @@ type process struct {
 }
 
 func newModel(s *fakeServer, seed uint64, kubeconfig bool) *model {
-	m := &model{fakeServer: s, random: rand.New(rand.NewPCG(seed, 0)), cas: []certgen.CA{s.ca}}
+	m := &model{fakeServer: s, random: rand.New(rand.NewPCG(seed, 0)), cas: []certs.CA{s.ca}}
 	s.direct, s.tamper = true, func(c *x509.Certificate) { c.NotAfter = time.Now().Add(modelLifetime) }
 	request := s.request()
 	request.Extras = parseExtras(s.t, modelExtras...)
@@ -431,7 +430,7 @@ func (m *model) serveCheck(header http.Header, r *http.Request) int {
 	if len(enrollauth.ParseCheck(r.URL.Query()).CRLs) > 0 {
 		state = fmt.Append(state, "/", m.revocations)
 	}
-	header.Set("ETag", certid.Hash(state))
+	header.Set("ETag", certs.Hash(state))
 	if r.Header.Get("If-None-Match") == header.Get("ETag") {
 		return http.StatusNotModified
 	}
@@ -444,7 +443,7 @@ func (m *model) serveCA(r *http.Request) (body []byte) {
 	authority.Status.SignerNames = []string{DefaultSigner}
 	phase := pkiv1alpha1.KeyRetiring
 	for _, ca := range m.cas {
-		key := pkiv1alpha1.AuthorityKey{ID: certid.Key(ca.Root()), Subject: ca.Root().Subject.String(), Phase: phase}
+		key := pkiv1alpha1.AuthorityKey{ID: certs.KeyID(ca.Root()), Subject: ca.Root().Subject.String(), Phase: phase}
 		key.Root = string(userfile.EncodeCertificates(ca.Root()))
 		if ca.Root().Equal(m.ca.Root()) {
 			key.Phase, phase = pkiv1alpha1.KeyActive, pkiv1alpha1.KeyPending
@@ -489,7 +488,7 @@ func (m *model) read(name string) []byte {
 
 func (m *model) snapshot() (hashes string) {
 	for _, name := range m.paths() {
-		hashes += fmt.Sprintln(name, certid.Hash(m.read(name)))
+		hashes += fmt.Sprintln(name, certs.Hash(m.read(name)))
 	}
 	return hashes
 }
@@ -526,7 +525,7 @@ func (p *process) wantCurrent(output []string) {
 			p.t.Fatalf("%s is stale: %q", name, p.output)
 		}
 		for _, service := range p.services {
-			if !strings.Contains(p.loaded[service], fmt.Sprintln(name, certid.Hash(p.read(name)))) {
+			if !strings.Contains(p.loaded[service], fmt.Sprintln(name, certs.Hash(p.read(name)))) {
 				p.t.Fatalf("%s has not loaded %s: %q", service, name, p.output)
 			}
 		}
@@ -537,7 +536,7 @@ func (m *model) isCurrent(name string, leaf *x509.Certificate) bool {
 	switch name {
 	case m.files.Roots(), m.files.PeerRoots():
 		roots, _ := certfiles.ReadCertificates(name)
-		isMissing := func(ca certgen.CA) bool { return !slices.ContainsFunc(roots, ca.Root().Equal) }
+		isMissing := func(ca certs.CA) bool { return !slices.ContainsFunc(roots, ca.Root().Equal) }
 		return !slices.ContainsFunc(m.cas, isMissing) && len(roots) == len(m.cas)
 	case m.files.PEM():
 		pair, err := userfile.ReadKeyPair(name, name)

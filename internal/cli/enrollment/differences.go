@@ -14,8 +14,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 )
 
 // warnAboutNames warns about requested names that TLS clients will reject. It never corrects the request, so that the signer and

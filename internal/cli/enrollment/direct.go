@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 

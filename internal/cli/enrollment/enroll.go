@@ -23,14 +23,14 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // Credentials are what a new machine knows: a token, and how to recognize its server.
@@ -292,6 +292,6 @@ func (u User) Enroll(ctx context.Context, credentials Credentials, path string) 
 }
 
 func (r *Result) describeKubeconfig(path string, certificate *x509.Certificate, renewBefore time.Duration) {
-	r.SerialNumber, r.NotAfter, r.RenewAfter = certid.Serial(certificate.SerialNumber), certificate.NotAfter, dueAt(certificate, renewBefore)
+	r.SerialNumber, r.NotAfter, r.RenewAfter = certs.Serial(certificate.SerialNumber), certificate.NotAfter, dueAt(certificate, renewBefore)
 	r.CertificateFile = path
 }

@@ -28,11 +28,10 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -46,7 +45,7 @@ type fakeServer struct {
 	files       certfiles.Set
 
 	mu sync.Mutex
-	ca certgen.CA
+	ca certs.CA
 	// roots is the trust bundle of DefaultSigner. rootsChanged is closed when it changes.
 	roots        []*x509.Certificate
 	rootsChanged chan struct{}
@@ -85,10 +84,10 @@ func withServer(t *testing.T, name string, test func(*testing.T, *fakeServer)) {
 	})
 }
 
-func newCA(t *testing.T, name string) certgen.CA {
-	key, err := certgen.GenerateKey()
+func newCA(t *testing.T, name string) certs.CA {
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot(name, time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot(name, time.Now(), 0), key)
 	require.NoError(t, err)
 	return ca
 }
@@ -245,7 +244,7 @@ func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certif
 	s.check(err)
 	csr.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
 	csr.Status.Certificate = userfile.EncodeCertificates(certificate)
-	record := pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: certid.RecordNames(certificate)[0]}}
+	record := pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: certs.RecordNames(certificate)[0]}}
 	record.Spec.SignerName, record.Spec.Certificate, record.Spec.Request.UID = csr.Spec.SignerName, certificate.Raw, csr.UID
 	s.records = append(s.records, record)
 	return csr
@@ -283,7 +282,7 @@ func (s *fakeServer) publish(roots ...*x509.Certificate) {
 }
 
 func (s *fakeServer) revokeInstalled() {
-	serial := certid.Serial(s.installed().SerialNumber)
+	serial := certs.Serial(s.installed().SerialNumber)
 	s.update(func() { s.revoked = append(s.revoked, serial) })
 }
 

@@ -28,12 +28,12 @@ import (
 	csrutil "k8s.io/client-go/util/certificate/csr"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
 // DefaultSigner is the signer for TLS servers in the default configuration.
@@ -132,8 +132,8 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 	if err != nil || got.chain != nil {
 		return got, err
 	}
-	csr, refusal, err := o.findCSR(ctx, group, order, want)
-	resumed := csr != nil
+	request, refusal, err := o.findCSR(ctx, group, order, want)
+	resumed := request != nil
 	// A user who may not read CSRs has none to resume, but may still be allowed to create a CertificateIssuance.
 	if !resumed && !o.ViaCSR && (err == nil || apierrors.IsForbidden(err)) {
 		direct, err := o.issueDirectly(ctx, group, want)
@@ -155,17 +155,17 @@ func (o Options) obtain(ctx context.Context, group *caclient.Group, order order)
 		// If someone else must approve the CSR, this run may exit before the certificate is issued. Set AwaitedAnnotation so that the
 		// server keeps the CSR longer, unless a later run can get the certificate from its IssuedCertificate instead.
 		if !o.Approve && (got.fromEarlierRun || order.previousCert == nil || order.files == "" || !group.MayListRecords(ctx)) {
-			want.Annotations = map[string]string{certificaterequests.AwaitedAnnotation: "true"}
+			want.Annotations = map[string]string{csr.AwaitedAnnotation: "true"}
 		}
-		if csr, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
+		if request, err = group.CSRs().Create(ctx, want, metav1.CreateOptions{}); apierrors.IsAlreadyExists(err) {
 			return o.obtain(ctx, group, order)
 		}
 	}
 	if err != nil {
 		return issued{}, err
 	}
-	o.savePending(ctx, order, csr)
-	got, err = o.await(ctx, group, csr)
+	o.savePending(ctx, order, request)
+	got, err = o.await(ctx, group, request)
 	// Submit a new CSR if the resumed one was deleted while this run waited. That is likely if the command runs once a day,
 	// because by default the server deletes a pending CSR after 24 hours.
 	if resumed && errors.Is(err, caclient.ErrDeleted) {
@@ -254,7 +254,7 @@ func (o Options) csrName(order order, attempt int) string {
 	if order.previousCert != nil {
 		content = append(content, order.previousCert.Raw...)
 	}
-	return objectName(order.name) + "-" + certid.Hash(content)[:8]
+	return objectName(order.name) + "-" + certs.Hash(content)[:8]
 }
 
 var unsafeInName = regexp.MustCompile(`[^a-z0-9.]+`)

@@ -10,14 +10,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // KeyType is a key algorithm and size. The zero value selects the existing key's type, or ECDSA P-256 if there is no key.
 type KeyType string
 
 // KeyTypes returns the types that a user can choose.
-func KeyTypes() []string { return certgen.KeyTypeNames() }
+func KeyTypes() []string { return certs.KeyTypeNames() }
 
 // Set implements pflag.Value.
 func (t *KeyType) Set(text string) error {
@@ -36,9 +36,9 @@ func (*KeyType) Type() string { return "string" }
 
 func generateKey(keyType KeyType) (crypto.Signer, error) {
 	if keyType == "" {
-		return certgen.GenerateKey()
+		return certs.GenerateKey()
 	}
-	parsed, ok := certgen.ParseKeyType(string(keyType))
+	parsed, ok := certs.ParseKeyType(string(keyType))
 	if !ok {
 		return nil, fmt.Errorf("cannot generate a key of type %s: set --key-type", keyType)
 	}
@@ -46,7 +46,7 @@ func generateKey(keyType KeyType) (crypto.Signer, error) {
 }
 
 func keyTypeOf(key crypto.PublicKey) KeyType {
-	switch t := certgen.KeyTypeOf(key); t.Algorithm {
+	switch t := certs.KeyTypeOf(key); t.Algorithm {
 	case x509.ECDSA:
 		return KeyType(fmt.Sprintf("ecdsa-p%d", t.Bits))
 	case x509.RSA:

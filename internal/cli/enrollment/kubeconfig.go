@@ -19,13 +19,12 @@ import (
 	"k8s.io/client-go/rest"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // User is the command that requests a client certificate for a user and builds a kubeconfig with it.
@@ -67,7 +66,7 @@ func (u User) issueKubeconfig(ctx context.Context, client *caclient.Client, key 
 	}
 	chain := got.chain
 	// The Java client fabric8 cannot read an ECDSA key in PKCS #8 form.
-	keyPEM, err := certgen.EncodeKey(key.private, certgen.SEC1)
+	keyPEM, err := certs.EncodeKey(key.private, certs.SEC1)
 	if err != nil {
 		return err
 	}
@@ -117,7 +116,7 @@ func (u User) kubeconfig(sourceCluster string, cluster *clientcmdapi.Cluster, cr
 // explainRejection adds advice to the error of a failed test login. The key is kept, because the server may trust the CA later.
 func (u User) explainRejection(err error, certificate *x509.Certificate, keyPath string) error {
 	err = fmt.Errorf("certificate %s from signer %s cannot log in: %w\nuse --signer=%s, or put the CA %q in the server's --client-ca-file if all its client certificates should log in",
-		certid.Serial(certificate.SerialNumber), u.Signer, err, certificatesv1.KubeAPIServerClientSignerName, certificate.Issuer)
+		certs.Serial(certificate.SerialNumber), u.Signer, err, certificatesv1.KubeAPIServerClientSignerName, certificate.Issuer)
 	if keyPath == "" {
 		return err
 	}
@@ -164,7 +163,7 @@ func (u User) clusterOf(config *rest.Config) (*clientcmdapi.Cluster, error) {
 // new key. The path is "" if the key cannot be saved, for example in a read-only container.
 func (u User) pendingKey(server string) (crypto.Signer, string, error) {
 	cache, saveErr := os.UserCacheDir()
-	id := certid.Hash(fmt.Appendf(nil, "%q %q %q %q %q", server, u.Name, u.Groups, u.Signer, u.KeyType))
+	id := certs.Hash(fmt.Appendf(nil, "%q %q %q %q %q", server, u.Name, u.Groups, u.Signer, u.KeyType))
 	path := filepath.Join(cache, u.Program, objectName(u.Name)+"-"+id+".key")
 	if saveErr == nil {
 		if key, err := certfiles.ReadKey(path); err == nil {
@@ -175,7 +174,7 @@ func (u User) pendingKey(server string) (crypto.Signer, string, error) {
 	if err != nil {
 		return nil, "", err
 	}
-	content, err := certgen.EncodeKey(key, certgen.PKCS8)
+	content, err := certs.EncodeKey(key, certs.PKCS8)
 	if err != nil {
 		return nil, "", err
 	}

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/net/idna"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 )
 
 const maxCommonName = 64

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 // filePollPeriod is how often Watch checks whether another process has changed the files.

@@ -10,9 +10,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // fileTarget is the target for NAME.crt.
@@ -81,7 +81,7 @@ func (r *renewer) readSigner(ctx context.Context, state *renewalState) (err erro
 		return nil
 	}
 	if state.group.HasNoLogin() {
-		state.check = r.startCheck(ctx, state.client, certid.Serial(state.chain[0].SerialNumber))
+		state.check = r.startCheck(ctx, state.client, certs.Serial(state.chain[0].SerialNumber))
 	}
 	if state.bundles, err = state.group.Bundles(ctx); err != nil || !state.group.HasNoLogin() {
 		return err

@@ -15,9 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -125,7 +125,7 @@ func TestRenewal(t *testing.T) {
 		renewal := s.renewal()
 		renewal.Force = true
 		s.fails(renewal, "is not installed: revoke it too")
-		wantEqual(t, "serial number", certid.Serial(s.installed().SerialNumber), serial)
+		wantEqual(t, "serial number", certs.Serial(s.installed().SerialNumber), serial)
 	})
 	withServer(t, "finds the signer without a state file", func(t *testing.T, s *fakeServer) {
 		s.succeeds(s.request())

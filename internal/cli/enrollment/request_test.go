@@ -13,13 +13,13 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 type usages = []certificatesv1.KeyUsage
@@ -32,7 +32,7 @@ func TestRequest(t *testing.T) {
 		wantEqual(t, "names", certificate.DNSNames, []string{"web.test"})
 		wantEqual(t, "usages", usagesOf(certificate), usages{"digital signature", "server auth"})
 		wantEqual(t, "result", []string{result.CSR, result.SerialNumber, result.KeyFile, result.CAFile},
-			[]string{"web", certid.Serial(certificate.SerialNumber), s.files.Key(), s.files.Roots()})
+			[]string{"web", certs.Serial(certificate.SerialNumber), s.files.Key(), s.files.Roots()})
 		wantEqual(t, "time until renewal", time.Until(result.RenewAfter), time.Until(dueAt(certificate, 10*time.Hour)))
 		wantEqual(t, "saved signer", s.files.State(certificate).SignerName, DefaultSigner)
 		wantEqual(t, "pending CSR", s.files.Pending(), certfiles.Pending{})

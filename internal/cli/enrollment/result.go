@@ -7,9 +7,9 @@ import (
 	"crypto/x509"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // Result describes the files after a request or a renewal. It is the JSON output of those commands.
@@ -39,7 +39,7 @@ type Result struct {
 }
 
 func (r *Result) describe(files certfiles.Set, key KeySource, certificate *x509.Certificate, renewBefore time.Duration) {
-	r.SerialNumber, r.NotAfter, r.RenewAfter = certid.Serial(certificate.SerialNumber), certificate.NotAfter, dueAt(certificate, renewBefore)
+	r.SerialNumber, r.NotAfter, r.RenewAfter = certs.Serial(certificate.SerialNumber), certificate.NotAfter, dueAt(certificate, renewBefore)
 	r.KeyFile, r.CertificateFile = key.installedKeyPath(files), files.Certificate()
 	if datadir.Exists(files.Roots()) {
 		r.CAFile = files.Roots()

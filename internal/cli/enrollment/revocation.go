@@ -9,16 +9,16 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // checkInstalled returns a *caclient.RevokedError if the installed certificate is revoked. It remembers the revocation in the
 // state file, because the server stops serving the CRL once the root CA is retired.
 func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, files certfiles.Set, chain, roots []*x509.Certificate) error {
 	if saved := files.State(chain[0]).RevocationTime; !saved.IsZero() {
-		return &caclient.RevokedError{Serial: certid.Serial(chain[0].SerialNumber), Time: saved}
+		return &caclient.RevokedError{Serial: certs.Serial(chain[0].SerialNumber), Time: saved}
 	}
 	err := group.CheckRevocation(ctx, chain, roots)
 	if revoked, ok := errors.AsType[*caclient.RevokedError](err); ok {
@@ -31,7 +31,7 @@ func (o Options) checkInstalled(ctx context.Context, group *caclient.Group, file
 func (o Options) recheckRevocation(ctx context.Context, group *caclient.Group, files certfiles.Set, installed, issued, roots []*x509.Certificate) error {
 	switch err := o.checkInstalled(ctx, group, files, installed, roots); {
 	case isRevoked(err):
-		return fmt.Errorf("%w\nthe new certificate %s is not installed: revoke it too", err, certid.Serial(issued[0].SerialNumber))
+		return fmt.Errorf("%w\nthe new certificate %s is not installed: revoke it too", err, certs.Serial(issued[0].SerialNumber))
 	case err != nil && !errors.Is(err, caclient.ErrRevocationUnknown):
 		return fmt.Errorf("%w\nthe new certificate is not installed yet: run the same command again", err)
 	}

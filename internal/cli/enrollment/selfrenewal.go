@@ -17,9 +17,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -37,7 +37,7 @@ var (
 func (o Options) connectAsHolder(
 	ctx context.Context, config *rest.Config, certificate *x509.Certificate, key crypto.Signer,
 ) (*caclient.Client, *pkiv1alpha1.IssuedCertificate, error) {
-	serial := certid.Serial(certificate.SerialNumber)
+	serial := certs.Serial(certificate.SerialNumber)
 	client, err := caclient.NewWithCertificate(ctx, config, certificate, key, o.Report)
 	switch reason := caclient.RejectionReason(err); {
 	case strings.Contains(reason, "revoked"):

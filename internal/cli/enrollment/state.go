@@ -7,8 +7,8 @@ import (
 	"context"
 	"crypto/x509"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 func (o Options) writeCertificate(ctx context.Context, files certfiles.Set, chain []*x509.Certificate) error {
@@ -33,5 +33,5 @@ func (o Options) warnIfUnsaved(err error) {
 }
 
 func requestHash(request *x509.CertificateRequest) string {
-	return certid.Hash(request.RawTBSCertificateRequest)
+	return certs.Hash(request.RawTBSCertificateRequest)
 }

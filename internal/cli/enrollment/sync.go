@@ -16,9 +16,9 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 )
 
@@ -64,7 +64,7 @@ func (r *renewer) startCheck(ctx context.Context, client *caclient.Client, seria
 // is then the only other request, and the server checks the certificate's right to it.
 func (r *renewer) connectIfUnchanged(ctx context.Context, config *rest.Config, key crypto.Signer, state *renewalState) error {
 	certificate, saved := state.chain[0], r.Files.Sync()
-	query := r.query(cmp.Or(r.Signer, r.Files.State(certificate).SignerName), certid.Serial(certificate.SerialNumber), saved.Seed)
+	query := r.query(cmp.Or(r.Signer, r.Files.State(certificate).SignerName), certs.Serial(certificate.SerialNumber), saved.Seed)
 	if r.mustRead || !r.isDueByTime(certificate) || saved.Inputs != r.inputs(config, query) {
 		return nil
 	}
@@ -80,7 +80,7 @@ func (r *renewer) connectIfUnchanged(ctx context.Context, config *rest.Config, k
 
 // inputs changes with the files, with the server's address, and with what the files take from the server.
 func (r *renewer) inputs(config *rest.Config, query enrollauth.Check) string {
-	return certid.Hash(fmt.Append(nil, r.version().Files, r.Files.Server(), []string{config.Host, config.ServerName}, query))
+	return certs.Hash(fmt.Append(nil, r.version().Files, r.Files.Server(), []string{config.Host, config.ServerName}, query))
 }
 
 // recordSync saves that a pass has brought the files in sync with its tag, if it has.
@@ -92,7 +92,7 @@ func (r *renewer) recordSync(ctx context.Context, steps target, state renewalSta
 	check.query.Serial = result.SerialNumber
 	// Another process can have installed another certificate, or have selected more files.
 	installed, err := steps.readFiles(ctx)
-	isSame := err == nil && reflect.DeepEqual(check.query, r.query(r.Signer, certid.Serial(installed.chain[0].SerialNumber), check.query.Seed))
+	isSame := err == nil && reflect.DeepEqual(check.query, r.query(r.Signer, certs.Serial(installed.chain[0].SerialNumber), check.query.Seed))
 	if !isSame || !result.SelfRenewal || state.client.RootsUnread() {
 		check.tag = ""
 	}

@@ -19,9 +19,9 @@ import (
 	aggregatorscheme "k8s.io/kube-aggregator/pkg/apiserver/scheme"
 	"k8s.io/kubernetes/pkg/generated/openapi"
 
+	"github.com/pinnace-io/pinnace/internal/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // aggregator runs kube-aggregator as a filter of the main server. It proxies to extension API servers and merges their
@@ -64,7 +64,7 @@ func (a *aggregator) mayProxy(r *http.Request) bool {
 	// An aggregated Pinnace registers pki.pinnace.dev, but this server's controllers must keep their own objects.
 	// The garbage collector must find the owners that users see, or it would delete their dependents.
 	isOwn := func(own schema.GroupVersionResource) bool { return own.Group == group }
-	if serveruser.In(r.Context()) && slices.ContainsFunc(a.own, isOwn) && !strings.HasSuffix(r.UserAgent(), garbagecollection.Name) {
+	if requestctx.HasServerUser(r.Context()) && slices.ContainsFunc(a.own, isOwn) && !strings.HasSuffix(r.UserAgent(), garbagecollection.Name) {
 		return false
 	}
 	return below != ""

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 const (
@@ -28,7 +28,7 @@ func FrontProxy(dir string) (map[string]string, error) {
 		return nil, fmt.Errorf("front proxy: %w", err)
 	}
 	now := time.Now()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(frontProxyLifetime)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(frontProxyLifetime)})
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -58,7 +58,7 @@ func (p InProcess) start(ctx context.Context) (*Server, error) {
 	}
 	run := func(ctx context.Context) error {
 		if p.OwnsProcess {
-			go gctuner.ReleaseWhenIdle(ctx)
+			go memory.ReleaseWhenIdle(ctx)
 		}
 		return instance.Run(ctx)
 	}

@@ -19,7 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
-	"github.com/pinnace-io/pinnace/internal/standaloneapis"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -53,7 +53,7 @@ func NewAPIServer(o *options.Options) *APIServer {
 
 // groups returns the API groups that the server serves, except the group of CRDs.
 func (s *APIServer) groups() []registry.Group {
-	return standaloneapis.AddTo(s.options.Extension().AllGroups())
+	return standalone.AddTo(s.options.Extension().AllGroups())
 }
 
 // Check validates the flags without starting a server.

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // RunDatabase runs etcd alone until ctx is done. The stand-in for etcd starts this role, with its own flags, if a client

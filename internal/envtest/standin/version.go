@@ -10,7 +10,7 @@ import (
 
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/pinnace-io/pinnace/pkg/version"
+	"github.com/pinnace-io/pinnace/internal/version"
 )
 
 const (

@@ -83,7 +83,7 @@ func (p *Pool) walk(v reflect.Value) {
 		}
 	case reflect.Struct:
 		if v.Type() == reflect.TypeFor[metav1.TypeMeta]() {
-			return // the address of Kind identifies the object's document; see internal/crd/document
+			return // the address of Kind identifies the object's document; see internal/kube/document
 		}
 		if m, ok := v.Addr().Interface().(*metav1.ObjectMeta); ok {
 			// Intern only these fields. The other metadata fields are unique to each object.

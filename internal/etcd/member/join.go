@@ -21,7 +21,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const pollInterval = 200 * time.Millisecond

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // KeyPair is a TLS certificate chain and its private key, both as canonical PEM. The leaf certificate comes first.
@@ -53,7 +53,7 @@ func ParseKeyPair(certName string, cert []byte, keyName string, key []byte) (Key
 		}
 		certificates = slices.Concat(chain, others)
 	}
-	keyPEM, err := certgen.EncodeKey(signer, certgen.PKCS8)
+	keyPEM, err := certs.EncodeKey(signer, certs.PKCS8)
 	if err != nil {
 		return KeyPair{}, fmt.Errorf("%s: %w", keyName, err)
 	}

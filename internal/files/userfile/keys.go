@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // ecParameters is the label of the PEM block that "openssl ecparam" writes before a key. The parsers skip this block without a
@@ -48,8 +48,8 @@ func (b block) key() (crypto.Signer, error) {
 	switch {
 	case b.encrypted, b.label == "ENCRYPTED PRIVATE KEY":
 		return nil, errors.New("private key is encrypted; decrypt it with openssl pkey -in FILE -out NEWFILE")
-	case b.label == certgen.ExternalKeyLabel:
-		return certgen.ParseExternalKey(b.der)
+	case b.label == certs.ExternalKeyLabel:
+		return certs.ParseExternalKey(b.der)
 	case b.label == "DSA PRIVATE KEY":
 		return nil, errors.New("DSA keys are not supported; use an RSA, ECDSA or Ed25519 key")
 	case b.label == "OPENSSH PRIVATE KEY":

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package userfile reads the PEM, YAML and text files that flags and configuration fields name.
+// Package userfile reads the PEM, YAML and text files that flags and configuration fields name, and reloads them when they change.
 //
 // Editors, shells and Windows tools save the same content in many forms. The parsers here accept those forms, and report
 // the line of anything that encoding/pem or a YAML decoder would silently skip or change.

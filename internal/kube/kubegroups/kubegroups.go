@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package kubegroups lists the API groups that are built into kube-apiserver, and renames groups for --api-group-suffix.
+// Package kubegroups lists the API groups that are built into kube-apiserver, and renames groups for --api-group-suffix,
+// also in typed clients.
 package kubegroups
 
 import (

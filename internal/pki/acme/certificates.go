@@ -20,9 +20,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/audit"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -122,7 +122,7 @@ func (s *Server) revoke(w http.ResponseWriter, r *signedRequest) error {
 		return badRequest(malformed, "parsing the certificate: %v", err)
 	}
 	ctx := r.Context()
-	found, err := s.findCertificate(ctx, certid.Serial(sent.SerialNumber))
+	found, err := s.findCertificate(ctx, certs.Serial(sent.SerialNumber))
 	if err != nil {
 		return err
 	} else if !found.Equal(sent) {
@@ -176,7 +176,7 @@ func parseCertificateID(id string) (authorityKeyID []byte, serial string, ok boo
 	authorityKeyID, firstErr := base64.RawURLEncoding.DecodeString(first)
 	number, secondErr := base64.RawURLEncoding.DecodeString(second)
 	ok = firstErr == nil && secondErr == nil && len(number) > 0 && len(id) <= maxReplacesBytes
-	return authorityKeyID, certid.Serial(new(big.Int).SetBytes(number)), ok
+	return authorityKeyID, certs.Serial(new(big.Int).SetBytes(number)), ok
 }
 
 // renewalInfo implements RFC 9773.

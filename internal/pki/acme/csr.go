@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 )
 
 // normalizeRequest applies RFC 8555, section 7.4, to a DER CSR: a common name counts as one of the names. The result has it
@@ -58,7 +58,7 @@ func normalizeRequest(der []byte) ([]byte, error) {
 
 // encodeUnsigned returns a CSR for a public key. crypto/x509 encodes only signed ones, so it replaces the key in one of those.
 func encodeUnsigned(template *x509.CertificateRequest, publicKey []byte) ([]byte, error) {
-	standIn, err := certgen.GenerateKey()
+	standIn, err := certs.GenerateKey()
 	if err != nil {
 		return nil, err
 	}

@@ -23,15 +23,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // grantsLogins reports whether a signer's certificates could log in, or could pass for those of the API server.
@@ -215,7 +214,7 @@ func (g *grant) checkNames(rawSubject []byte, extensions []pkix.Extension) error
 func (g *grant) Complete(signed issuance.Signed) error {
 	certificate, limit := signed.Certificate, g.credential.Spec.ExpirationSeconds
 	facts := g.server.factsOf(g.credential)
-	facts.UnapprovedLogin = grantsLogins(signed.Signer, certid.AllowsClientAuth(certificate))
+	facts.UnapprovedLogin = grantsLogins(signed.Signer, certs.AllowsClientAuth(certificate))
 	if err := g.server.check(g.server.State.Cached(), facts); err != nil {
 		return g.fail(err)
 	}
@@ -230,7 +229,7 @@ func (g *grant) Complete(signed issuance.Signed) error {
 	case certificate.IsCA, len(certificate.ExtKeyUsage) == 0, slices.ContainsFunc(certificate.ExtKeyUsage, isOtherPurpose),
 		slices.ContainsFunc(certificate.Extensions, isCopied):
 		return g.fail(badRequest(badCSR, "an account gets only TLS certificates, without requested extensions"))
-	case limit != nil && certificate.NotAfter.Sub(certificate.NotBefore)-certgen.Backdate > time.Duration(*limit)*time.Second:
+	case limit != nil && certificate.NotAfter.Sub(certificate.NotBefore)-certs.Backdate > time.Duration(*limit)*time.Second:
 		return g.fail(forbidden("the signer's minDuration exceeds the lifetime that the credential allows"))
 	}
 	record := &signed.Record.Spec

@@ -27,8 +27,8 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // requestTimeout ends a request on a replica that cannot reach etcd.

@@ -25,9 +25,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // servingCheckPeriod is how often the listener's certificate is checked.

@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -97,7 +97,7 @@ func (s *Server) ListCredentials(ctx context.Context) ([]grantstate.Grant, error
 	if s.credentials.storage == nil {
 		return nil, nil
 	}
-	list, err := s.credentials.storage.List(serveruser.Context(ctx), &metainternalversion.ListOptions{})
+	list, err := s.credentials.storage.List(requestctx.WithServerUser(ctx), &metainternalversion.ListOptions{})
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/registry/rest"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // Storage is the generated storage of a kind.
@@ -50,12 +50,12 @@ func get[T runtime.Object](ctx context.Context, storage rest.Getter, name, resou
 	if len(validation.IsDNS1123Subdomain(name)) > 0 {
 		return none, apierrors.NewNotFound(schema.GroupResource{}, name)
 	}
-	return typed[T](storage.Get(serveruser.Context(ctx), name, &metav1.GetOptions{ResourceVersion: resourceVersion}))
+	return typed[T](storage.Get(requestctx.WithServerUser(ctx), name, &metav1.GetOptions{ResourceVersion: resourceVersion}))
 }
 
 func (s store[T]) list(ctx context.Context, field, value string) (items []T, _ error) {
 	options := &metainternalversion.ListOptions{FieldSelector: fields.OneTermEqualSelector(field, value)}
-	list, err := s.storage.List(serveruser.Context(ctx), options)
+	list, err := s.storage.List(requestctx.WithServerUser(ctx), options)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (s store[T]) list(ctx context.Context, field, value string) (items []T, _ e
 }
 
 func (s store[T]) create(ctx context.Context, object T) (T, error) {
-	return typed[T](s.storage.Create(serveruser.Context(ctx), object, nil, &metav1.CreateOptions{}))
+	return typed[T](s.storage.Create(requestctx.WithServerUser(ctx), object, nil, &metav1.CreateOptions{}))
 }
 
 // update applies a change atomically. It can call change several times.
@@ -76,12 +76,12 @@ func (s store[T]) update(ctx context.Context, name string, change func(T) error)
 		object := stored.DeepCopyObject().(T)
 		return object, change(object)
 	})
-	updated, _, err := s.storage.Update(serveruser.Context(ctx), name, info, nil, nil, false, &metav1.UpdateOptions{})
+	updated, _, err := s.storage.Update(requestctx.WithServerUser(ctx), name, info, nil, nil, false, &metav1.UpdateOptions{})
 	return typed[T](updated, err)
 }
 
 func (s store[T]) delete(ctx context.Context, name string) error {
-	_, _, err := s.storage.Delete(serveruser.Context(ctx), name, rest.ValidateAllObjectFunc, &metav1.DeleteOptions{})
+	_, _, err := s.storage.Delete(requestctx.WithServerUser(ctx), name, rest.ValidateAllObjectFunc, &metav1.DeleteOptions{})
 	return err
 }
 

@@ -15,8 +15,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/warning"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -33,7 +33,7 @@ func (s *Server) tryTakeover(ctx context.Context, credential, old *pkiv1alpha1.A
 	if signer == nil {
 		return s.refuse(credential, "a new creator needs a trial request, but "+grantstate.DescribeMissingSigner(spec.SignerName))
 	}
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if err != nil {
 		return err
 	}

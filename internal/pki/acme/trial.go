@@ -18,17 +18,17 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // tryNames finds the names of a credential that would get no certificate, except for the known ones. Only an exact name
 // that the CA excludes is an error: a pattern allows other names, and the signer's rules can depend on the client's CSR.
 func (s *Server) tryNames(ctx context.Context, credential *pkiv1alpha1.ACMECredential, known []string) (errs field.ErrorList) {
 	signer, creator := s.FindSigner(credential.Spec.SignerName), credential.Status.Creator
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if signer == nil || err != nil {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 	"net/netip"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 )
 
 // ListenerRequest is the name of the request in the record of the ACME listener's own certificate.

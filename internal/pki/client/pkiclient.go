@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/kube/renamedclient"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -24,7 +24,7 @@ type Interface interface {
 
 // New returns a client without a rate limit. group is the name under which the server serves pki.pinnace.dev.
 func New(config *rest.Config, group string) (Interface, error) {
-	client, err := renamedclient.ForKinds(config, schema.GroupVersion(pkiv1alpha1.GroupVersion), group,
+	client, err := kubegroups.NewRenamedClientForKinds(config, schema.GroupVersion(pkiv1alpha1.GroupVersion), group,
 		&pkiv1alpha1.IssuedCertificate{}, &pkiv1alpha1.IssuedCertificateList{},
 		&pkiv1alpha1.CertificateRevocation{}, &pkiv1alpha1.CertificateRevocationList{},
 		&pkiv1alpha1.CertificateAuthority{}, &pkiv1alpha1.CertificateAuthorityList{},

@@ -21,12 +21,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	"github.com/pinnace-io/pinnace/internal/pki/nativesigner"
 	"github.com/pinnace-io/pinnace/internal/pki/podsigner"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // AggregatedConfig configures the signers of an extension API server. All fields are required.
@@ -106,7 +106,7 @@ func (c AggregatedConfig) newNativeSigner(host *rest.Config, signers *signerLoad
 	return &nativesigner.Controller{
 		Client: client, Selector: withoutKubernetesSigners(), Signers: signers.current.Load, Changed: signers.subscribe(),
 		Bundles:  nativesigner.NewBundles(client.Discovery().RESTClient(), c.Authorities.Catalog),
-		Recorder: c.Authorities.Recorder, Metrics: certificaterequests.GlobalMetrics(),
+		Recorder: c.Authorities.Recorder, Metrics: csr.GlobalMetrics(),
 	}, nil
 }
 

@@ -20,8 +20,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/pkg/pki"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 // The maximum time for a CA change to reach every replica and its serving certificate, for each type of deployment.
@@ -53,7 +53,7 @@ type CAStore interface {
 type LocalCAs interface {
 	CAStore
 	// Own returns the active certificate and key of the server's own CA.
-	Own() pki.KeyPair
+	Own() servercerts.KeyPair
 	// AdminExpiry returns when the administrator's certificate expires.
 	AdminExpiry() time.Time
 	// Stored returns the names of the signers' CAs in the data directory, configured or not.

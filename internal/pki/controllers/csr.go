@@ -25,14 +25,14 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
 )
 
 func csrControllerNames() []string {
-	return []string{certificateapproval.Name, certificatesigning.Name, certificatecleaning.Name}
+	return []string{approver.Name, signer.Name, cleaner.Name}
 }
 
 // Controllers is the set of enabled controllers. They share a CSR informer, the signers and a leader election.
@@ -80,8 +80,8 @@ func (c csrConfig) reviews(controller string) (authorizationclient.SubjectAccess
 }
 
 func newCSRControllers(ctx context.Context, config csrConfig) (_ *Controllers, err error) {
-	c := &Controllers{informer: config.informer, signers: config.signers, approves: config.enabled(certificateapproval.Name)}
-	if err := c.informer.SetTransform(new(intern.Pool).Transform(certificaterequests.Summarize(c.signers.current.Load))); err != nil {
+	c := &Controllers{informer: config.informer, signers: config.signers, approves: config.enabled(approver.Name)}
+	if err := c.informer.SetTransform(new(intern.Pool).Transform(csr.Summarize(c.signers.current.Load))); err != nil {
 		return nil, err
 	}
 	if err := c.signers.load(ctx); err != nil {
@@ -118,21 +118,21 @@ func (c *Controllers) add(name string, config csrConfig) error {
 	eventScheme.AddKnownTypes(config.groupVersion, &certificatesv1.CertificateSigningRequest{})
 	changed := c.signers.subscribe()
 	c.controllers = append(c.controllers, func(ctx context.Context, events record.EventBroadcaster) {
-		shared := certificaterequests.Config{
+		shared := csr.Config{
 			Requests: certificatesclient.New(csrClient).CertificateSigningRequests(),
 			Informer: c.informer,
 			Signers:  c.signers.current.Load,
 			Changed:  changed,
-			Metrics:  certificaterequests.GlobalMetrics(),
-			Events:   certificaterequests.NewEvents(events.NewRecorder(eventScheme, corev1.EventSource{Component: name})),
+			Metrics:  csr.GlobalMetrics(),
+			Events:   csr.NewEvents(events.NewRecorder(eventScheme, corev1.EventSource{Component: name})),
 		}
 		switch name {
-		case certificateapproval.Name:
-			certificateapproval.New(certificateapproval.Config{Config: shared, Reviews: reviews, Group: config.groupVersion.Group}).Run(ctx)
-		case certificatesigning.Name:
-			certificatesigning.New(shared).Run(ctx)
-		case certificatecleaning.Name:
-			certificatecleaning.New(certificatecleaning.Config{Config: shared}).Run(ctx)
+		case approver.Name:
+			approver.New(approver.Config{Config: shared, Reviews: reviews, Group: config.groupVersion.Group}).Run(ctx)
+		case signer.Name:
+			signer.New(shared).Run(ctx)
+		case cleaner.Name:
+			cleaner.New(cleaner.Config{Config: shared}).Run(ctx)
 		}
 	})
 	return nil
@@ -141,7 +141,7 @@ func (c *Controllers) add(name string, config csrConfig) error {
 // Run reloads the signers and exports their metrics on this replica until ctx is done. It also calls the elect function. That
 // function must call Lead whenever this replica becomes the leader, and must return when its context is done.
 func (c *Controllers) Run(ctx context.Context, elect func(context.Context)) {
-	defer certificaterequests.GlobalMetrics().SetSource(c.informer, c.signers.current.Load)()
+	defer csr.GlobalMetrics().SetSource(c.informer, c.signers.current.Load)()
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	if c.ownsInformer {
@@ -156,7 +156,7 @@ func (c *Controllers) Lead(ctx context.Context) {
 	// The broadcaster outlives ctx, because controllers record Events until they return.
 	events := record.NewBroadcaster(record.WithContext(context.WithoutCancel(ctx)))
 	defer events.Shutdown()
-	events.StartRecordingToSink(certificaterequests.Sink(ctx, &corev1client.EventSinkImpl{Interface: c.events.Events("")}))
+	events.StartRecordingToSink(csr.Sink(ctx, &corev1client.EventSinkImpl{Interface: c.events.Events("")}))
 	var wg sync.WaitGroup
 	for _, run := range c.controllers {
 		wg.Go(func() { run(ctx, events) })

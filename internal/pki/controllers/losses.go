@@ -12,7 +12,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // losses is the result of comparing the CAs of a configuration with the database.

@@ -13,12 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/reloadstatus"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 )
 
 var errOtherCA = errors.New("the data directory or a Secret holds another CA of this name; remove that, or rename the authority")
@@ -27,7 +27,7 @@ var errOtherCA = errors.New("the data directory or a Secret holds another CA of 
 // signs CRLs and accepts renewals after the files have changed, even while no server runs. It starts none for a local root.
 // If changed files fail the check, the previous key keeps signing.
 func (s *signerLoader) providedRing(
-	ctx context.Context, authority cacontroller.Authority, files certgen.CA, check func(cacontroller.Authority, keyring.Key) error,
+	ctx context.Context, authority cacontroller.Authority, files certs.CA, check func(cacontroller.Authority, keyring.Key) error,
 ) (loadedRing, error) {
 	fresh, err := keyring.New(files.Chain, files.Signer)
 	if err != nil {
@@ -129,6 +129,6 @@ func (s *signerLoader) retryRejectedFiles(ctx context.Context) {
 	defer s.mu.Unlock()
 	if len(s.rejectedFiles) > 0 {
 		err := s.reloadCAs(ctx)
-		certificaterequests.GlobalMetrics().Reloaded(errors.Join(append(slices.Collect(maps.Values(s.rejectedFiles)), err)...))
+		csr.GlobalMetrics().Reloaded(errors.Join(append(slices.Collect(maps.Values(s.rejectedFiles)), err)...))
 	}
 }

@@ -17,10 +17,10 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/component-base/metrics/legacyregistry"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // reloadFailed returns the value of pinnace_file_reload_failed for a file, or 0 if it has none.
@@ -48,13 +48,13 @@ func TestRejectedCAFilesAreAFailedReload(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			certFile, keyFile := filepath.Join(t.TempDir(), "ca.crt"), filepath.Join(t.TempDir(), "ca.key")
-			key, err := certgen.GenerateKey()
+			key, err := certs.GenerateKey()
 			require.NoError(t, err)
-			keyPEM, err := certgen.EncodeKey(key, certgen.PKCS8)
+			keyPEM, err := certs.EncodeKey(key, certs.PKCS8)
 			require.NoError(t, err)
 			require.NoError(t, os.WriteFile(keyFile, keyPEM, 0o600))
 			writeCertificate := func() {
-				ca, err := certgen.NewRoot(certgen.DefaultRoot("provided", time.Now(), 0), key)
+				ca, err := certs.NewRoot(certs.DefaultRoot("provided", time.Now(), 0), key)
 				require.NoError(t, err)
 				require.NoError(t, os.WriteFile(certFile, userfile.EncodeCertificates(ca.Root()), 0o600))
 			}

@@ -17,12 +17,12 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 // The intervals between checks for changed CAs in standalone and in aggregated mode.
@@ -49,7 +49,7 @@ type opened struct {
 	// stored names the CAs whose key rings are in the store.
 	stored []string
 	// fileCAs holds what the files of each CA contain. That can differ from its Active key.
-	fileCAs map[string]certgen.CA
+	fileCAs map[string]certs.CA
 	// rejectedFiles says why it differs, if the files have failed a check.
 	rejectedFiles map[string]error
 }
@@ -84,7 +84,7 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 	if err != nil {
 		return o, err
 	}
-	active, differs := map[string]certgen.CA{}, false
+	active, differs := map[string]certs.CA{}, false
 	for _, authority := range config.Authorities {
 		name, ring := authority.Name, o.rings[authority.Name]
 		if o.suspended[name] != nil && authority.CertificateFile == "" {
@@ -96,7 +96,7 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 		}
 		chain, key := o.signers.AuthorityKey(name)
 		o.rings[name], active[name] = ring, ring.Active().CA
-		differs = differs || active[name].External() != nil || !active[name].Equal(certgen.CA{Chain: chain, Signer: key})
+		differs = differs || active[name].External() != nil || !active[name].Equal(certs.CA{Chain: chain, Signer: key})
 	}
 	if differs {
 		options.Given = s.signingOptions(active).Given
@@ -116,7 +116,7 @@ func (s *signerLoader) open(ctx context.Context, config *apissigners.Configurati
 	return o, s.rememberKeys(ctx, config, o)
 }
 
-func (s *signerLoader) signingOptions(given map[string]certgen.CA) signing.Options {
+func (s *signerLoader) signingOptions(given map[string]certs.CA) signing.Options {
 	options := s.options
 	options.Given = map[string]signing.CA{}
 	for name, ca := range given {
@@ -130,12 +130,12 @@ func (s *signerLoader) signingOptions(given map[string]certgen.CA) signing.Optio
 
 // loadRings completes o. It returns the writes that bring the store up to date with the configuration.
 func (s *signerLoader) loadRings(ctx context.Context, config *apissigners.Configuration, o *opened) (writes []func() error, _ error) {
-	o.rings, o.fileCAs, o.rejectedFiles = map[string]keyring.Ring{}, map[string]certgen.CA{}, map[string]error{}
+	o.rings, o.fileCAs, o.rejectedFiles = map[string]keyring.Ring{}, map[string]certs.CA{}, map[string]error{}
 	check := func(authority cacontroller.Authority, key keyring.Key) error {
 		return s.checkNewKey(ctx, config, o.signers, authority, key)
 	}
 	for _, authority := range cacontroller.Describe(config, nil)[1:] {
-		var loaded certgen.CA
+		var loaded certs.CA
 		loaded.Chain, loaded.Signer = o.signers.AuthorityKey(authority.Name)
 		var result loadedRing
 		var err error
@@ -177,7 +177,7 @@ type loadedRing struct {
 	rejected error
 }
 
-func (s *signerLoader) generatedRing(ctx context.Context, authority cacontroller.Authority, loaded certgen.CA) (loadedRing, error) {
+func (s *signerLoader) generatedRing(ctx context.Context, authority cacontroller.Authority, loaded certs.CA) (loadedRing, error) {
 	ring, err := s.store.Ring(ctx, authority.Name)
 	if err == nil && ring.Active().ID() != loaded.ID() {
 		err = keyring.ErrConflict
@@ -190,8 +190,8 @@ func (s *signerLoader) clock() clock.PassiveClock {
 }
 
 // externalKeys returns the keys in devices, by CA.
-func (s *signerLoader) externalKeys() map[string][]certgen.CA {
-	keys := map[string][]certgen.CA{}
+func (s *signerLoader) externalKeys() map[string][]certs.CA {
+	keys := map[string][]certs.CA{}
 	for _, authority := range s.catalog.All() {
 		for _, key := range authority.Ring.Keys {
 			if key.External() != nil && key.External().Device != nil {
@@ -210,7 +210,7 @@ func (s *signerLoader) Refresh(ctx context.Context) error {
 	changed, err := s.store.Sync(ctx)
 	if changed || s.stale {
 		reloadErr := s.reloadCAs(ctx)
-		certificaterequests.GlobalMetrics().Reloaded(reloadErr)
+		csr.GlobalMetrics().Reloaded(reloadErr)
 		err = errors.Join(err, reloadErr)
 	}
 	return err

@@ -17,16 +17,15 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/follow"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 const (
@@ -75,7 +74,7 @@ type signerLoader struct {
 	// granted is current before that withdrawal.
 	granted *signing.Signers
 	// fileCAs holds what the files of each CA contained, and rejectedFiles why some of them are not in use.
-	fileCAs       map[string]certgen.CA
+	fileCAs       map[string]certs.CA
 	rejectedFiles map[string]error
 	// rejectedPaths are the certificate files of the CAs in rejectedFiles.
 	rejectedPaths sets.Set[string]
@@ -200,7 +199,7 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 	s.catalog.SetSuspended(config, o.rings, o.suspended)
 	s.granted = o.signers
 	s.activate()
-	certificaterequests.GlobalMetrics().InitSigners(o.signers)
+	csr.GlobalMetrics().InitSigners(o.signers)
 	s.config, s.files, s.fileCAs = config, files, o.fileCAs
 	s.suspended = o.suspended
 	s.setRejectedFiles(ctx, o.rejectedFiles)
@@ -249,20 +248,20 @@ func (s *signerLoader) watchFiles(ctx context.Context) {
 	watched := s.loaded()
 	var wg sync.WaitGroup
 	for path, content := range watched {
-		file, load := &follow.File{Path: path, Seen: content}, s.reloadCAFiles
+		file, load := &userfile.Watched{Path: path, Seen: content}, s.reloadCAFiles
 		if path == s.file {
 			file.Settle, file.Withdraw, load = signersSettleTime, s.withdraw, s.loadContent
 		}
 		file.Use = func(ctx context.Context, content []byte) error {
 			err := load(ctx, content)
-			certificaterequests.GlobalMetrics().Reloaded(err)
+			csr.GlobalMetrics().Reloaded(err)
 			var invalid invalidConfigError
 			if path == s.file && errors.As(err, &invalid) {
 				return err
 			}
 			if err != nil {
 				// Retry later, because a related file, such as the key for a new certificate, may not have been written yet.
-				return fmt.Errorf("%w: %w", follow.ErrLater, err)
+				return fmt.Errorf("%w: %w", userfile.ErrLater, err)
 			}
 			if !maps.EqualFunc(watched, s.loaded(), func(_, _ []byte) bool { return true }) {
 				cancel()

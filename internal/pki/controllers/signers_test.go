@@ -28,8 +28,8 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
 	"github.com/pinnace-io/pinnace/internal/pki/podsigner"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // loadPodSigner (re)loads a configuration with one pod signer and its generated CA.

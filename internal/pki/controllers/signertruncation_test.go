@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 const (

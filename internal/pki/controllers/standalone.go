@@ -14,13 +14,13 @@ import (
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/kube/renamedclient"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 // StandaloneConfig configures the controllers of a standalone server.
@@ -57,7 +57,7 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 	}
 	native := certificatesv1.SchemeGroupVersion
 	csrClient := func(controller string) (rest.Interface, error) {
-		return renamedclient.New(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
+		return kubegroups.NewRenamedClient(clientConfigFor(c.ClientConfig, controller), clientscheme.Codecs, native, native)
 	}
 	csr, err := newCSRControllers(ctx, csrConfig{
 		signers: &signerLoader{
@@ -69,7 +69,7 @@ func NewStandalone(ctx context.Context, c StandaloneConfig) (*Controllers, error
 		informer:     privateInformer(c.Informers),
 		groupVersion: native, csrClient: csrClient, core: c.ClientConfig, authorizer: c.Authorizer, enabled: c.Enabled,
 	})
-	if err != nil || !c.Enabled(certificatesigning.Name) {
+	if err != nil || !c.Enabled(signer.Name) {
 		return csr, err
 	}
 	controller := cacontroller.Controller{AdminExpiry: c.CAs.AdminExpiry, Stored: c.CAs.Stored, Propagation: singleReplicaPropagation}

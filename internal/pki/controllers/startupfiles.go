@@ -9,10 +9,9 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -38,7 +37,7 @@ func (s *signerLoader) checkFilesAtStartup(ctx context.Context, statusOf StoredS
 		if err != nil {
 			return fmt.Errorf("reading the status of CA %q: %w", name, err)
 		}
-		previous := certgen.CA{Chain: chainFromFiles(status), Signer: next.Signer}
+		previous := certs.CA{Chain: chainFromFiles(status), Signer: next.Signer}
 		if len(previous.Chain) == 0 || previous.Equal(next.CA) {
 			continue
 		}
@@ -69,7 +68,7 @@ func chainFromFiles(status pkiv1alpha1.CertificateAuthorityStatus) []*x509.Certi
 	for _, key := range status.Keys {
 		// The status of an older server lacks the intermediates.
 		chain, _, err := userfile.Certificates([]byte(key.Intermediates + key.Root))
-		if err == nil && status.FromFiles && key.Phase == pkiv1alpha1.KeyActive && certid.Key(chain[0]) == key.ID {
+		if err == nil && status.FromFiles && key.Phase == pkiv1alpha1.KeyActive && certs.KeyID(chain[0]) == key.ID {
 			return chain
 		}
 	}

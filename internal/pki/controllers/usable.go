@@ -13,11 +13,11 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	apissigners "github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 var errGrantsLogins = errors.New("the server trusts this root for client authentication, so the CA's client certificates would become logins, " +
@@ -47,10 +47,10 @@ func (s *signerLoader) checkNewKey(
 	if err := authority.CheckChain(key, s.clock().Now()); err != nil {
 		return err
 	}
-	given := map[string]certgen.CA{}
+	given := map[string]certs.CA{}
 	for _, other := range config.Authorities {
 		chain, signer := others.AuthorityKey(other.Name)
-		given[other.Name] = certgen.CA{Chain: chain, Signer: signer}
+		given[other.Name] = certs.CA{Chain: chain, Signer: signer}
 	}
 	given[authority.Name] = s.programs.BindForTrial(ctx, key.CA, authority.Config.ExternalKey)
 	candidate, err := signing.New(klog.NewContext(ctx, logr.Discard()), config, s.signingOptions(given))

@@ -23,8 +23,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -68,16 +68,16 @@ func TestNamesRoundTrip(t *testing.T) {
 	}
 }
 
-func newCA(t *testing.T) certgen.CA {
+func newCA(t *testing.T) certs.CA {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("ca", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("ca", time.Now(), 0), key)
 	require.NoError(t, err)
 	return ca
 }
 
-func issue(t *testing.T, ca certgen.CA, keyType certgen.KeyType) (*x509.Certificate, crypto.Signer) {
+func issue(t *testing.T, ca certs.CA, keyType certs.KeyType) (*x509.Certificate, crypto.Signer) {
 	t.Helper()
 	key, err := keyType.Generate()
 	require.NoError(t, err)
@@ -106,7 +106,7 @@ func TestProofIsBoundToOneRequest(t *testing.T) {
 		require.NoError(t, response.Body.Close())
 		return recorder.bearer
 	}
-	for _, keyType := range []certgen.KeyType{{Algorithm: x509.ECDSA, Bits: 256}, {Algorithm: x509.ECDSA, Bits: 521}, {Algorithm: x509.Ed25519}, {Algorithm: x509.RSA, Bits: 2048}} {
+	for _, keyType := range []certs.KeyType{{Algorithm: x509.ECDSA, Bits: 256}, {Algorithm: x509.ECDSA, Bits: 521}, {Algorithm: x509.Ed25519}, {Algorithm: x509.RSA, Bits: 2048}} {
 		certificate, key := issue(t, ca, keyType)
 		bearer, same := sign(certificate, key), request("POST", "/a?dryRun=All", "body")
 		proof, err := VerifyProof(bearer, same, certificate.Equal)
@@ -134,9 +134,9 @@ func TestProofIsBoundToOneRequest(t *testing.T) {
 }
 
 // serve starts a server with a certificate from ca. It presents extra after that certificate, and responds with published.
-func serve(t *testing.T, ca certgen.CA, extra, published []*x509.Certificate) (url string, leaf *x509.Certificate) {
+func serve(t *testing.T, ca certs.CA, extra, published []*x509.Certificate) (url string, leaf *x509.Certificate) {
 	t.Helper()
-	leaf, key := issue(t, ca, certgen.KeyType{Algorithm: x509.Ed25519})
+	leaf, key := issue(t, ca, certs.KeyType{Algorithm: x509.Ed25519})
 	chain := [][]byte{leaf.Raw}
 	for _, certificate := range extra {
 		chain = append(chain, certificate.Raw)

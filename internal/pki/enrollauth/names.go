@@ -8,7 +8,7 @@ import (
 	"crypto/x509/pkix"
 	"fmt"
 
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 )
 
 // Names returns the names of a certificate or a request as they appear in the spec of an EnrollmentToken.

@@ -19,12 +19,12 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -135,12 +135,12 @@ func (c *Checker) tag(ctx context.Context, check enrollauth.Check) (string, erro
 	}
 	content := fmt.Appendln(nil, s.keys, now.Sub(s.keysChangedAt) < settlingTime, periodStart)
 	for _, signer := range check.Roots {
-		content = fmt.Appendln(content, s.roots[signer], s.roots[signername.Wildcard(signer)])
+		content = fmt.Appendln(content, s.roots[signer], s.roots[certificates.SignerWildcard(signer)])
 	}
 	for _, signer := range check.CRLs {
-		content = fmt.Appendln(content, s.crls[signer], s.crls[signername.Wildcard(signer)], c.CRLLifetime)
+		content = fmt.Appendln(content, s.crls[signer], s.crls[certificates.SignerWildcard(signer)], c.CRLLifetime)
 	}
-	return `"` + certid.Hash(content) + `"`, nil
+	return `"` + certs.Hash(content) + `"`, nil
 }
 
 func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
@@ -155,7 +155,7 @@ func (c *Checker) snapshot(ctx context.Context) (snapshot, error) {
 }
 
 func (c *Checker) update(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(serveruser.Context(ctx), snapshotLifetime)
+	ctx, cancel := context.WithTimeout(requestctx.WithServerUser(ctx), snapshotLifetime)
 	defer cancel()
 	bundles, err := c.Bundles.List(ctx, &metainternalversion.ListOptions{ResourceVersion: "0"})
 	if err != nil {
@@ -169,9 +169,9 @@ func (c *Checker) update(ctx context.Context) error {
 	for _, bundle := range bundles.(*certificatesv1.ClusterTrustBundleList).Items {
 		signer := bundle.Spec.SignerName
 		if strings.HasSuffix(signer, "/"+pkiv1alpha1.WildcardSignerPath) {
-			signer = signername.Wildcard(signer)
+			signer = certificates.SignerWildcard(signer)
 		}
-		s.roots[signer] += certid.Hash([]byte(bundle.Spec.TrustBundle))
+		s.roots[signer] += certs.Hash([]byte(bundle.Spec.TrustBundle))
 	}
 	var keys []byte
 	for _, authority := range authorities.(*pkiv1alpha1.CertificateAuthorityList).Items {
@@ -189,7 +189,7 @@ func (c *Checker) update(ctx context.Context) error {
 			s.crls[signer.Name] = crl
 		}
 	}
-	s.keys = certid.Hash(keys)
+	s.keys = certs.Hash(keys)
 	if c.current.keys != "" && s.keys != c.current.keys {
 		s.keysChangedAt = c.Clock.Now()
 	}

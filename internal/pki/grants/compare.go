@@ -14,7 +14,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 const oidCRLDistribution = "2.5.29.31"

@@ -22,8 +22,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -123,7 +123,7 @@ func (s *Service) authenticateProof(r *http.Request, bearer string) (*holder, er
 	} else if err != nil {
 		return nil, fmt.Errorf("self-renewal: %w", err)
 	}
-	name := certificateUserPrefix + certid.Serial(proof.Certificate.SerialNumber)
+	name := certificateUserPrefix + certs.Serial(proof.Certificate.SerialNumber)
 	return &holder{DefaultInfo: user.DefaultInfo{Name: name}, proof: &proof, issuer: issuer}, nil
 }
 

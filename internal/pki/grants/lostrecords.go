@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -41,7 +41,7 @@ func (s *Service) recoverRecord(ctx context.Context, certificate *x509.Certifica
 		return nil, unavailable(err)
 	}
 	klog.FromContext(ctx).Info("Recovered the lost record of a renewal",
-		"serialNumber", certid.Serial(certificate.SerialNumber), "origin", earlier.Spec.SelfRenewal.Origin)
+		"serialNumber", certs.Serial(certificate.SerialNumber), "origin", earlier.Spec.SelfRenewal.Origin)
 	record, err := s.Records.Find(ctx, certificate)
 	if err != nil {
 		return nil, unavailable(err)
@@ -63,7 +63,7 @@ func (s *Service) inheritedFacts(certificate *x509.Certificate, earlier *pkiv1al
 // predecessorOf returns the latest of the records that could have renewed itself into a certificate, or nil.
 func (s *Service) predecessorOf(certificate *x509.Certificate, records []*pkiv1alpha1.IssuedCertificate) *pkiv1alpha1.IssuedCertificate {
 	// A holder can alter the signature of a certificate that has a record.
-	serial := certid.Serial(certificate.SerialNumber)
+	serial := certs.Serial(certificate.SerialNumber)
 	if slices.ContainsFunc(records, func(r *pkiv1alpha1.IssuedCertificate) bool { return r.Spec.SerialNumber == serial }) {
 		return nil
 	}

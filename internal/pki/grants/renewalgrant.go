@@ -17,9 +17,9 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/warning"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
@@ -81,7 +81,7 @@ func (g *renewalGrant) maxSeconds() int32 {
 func (g *renewalGrant) LimitLifetime(ctx context.Context, requested *int32) *int32 {
 	limit := g.maxSeconds()
 	// Clients request the old certificate's validity, which can include the backdating.
-	if requested != nil && seconds(*requested) > seconds(limit)+certgen.Backdate {
+	if requested != nil && seconds(*requested) > seconds(limit)+certs.Backdate {
 		warning.AddWarning(ctx, "", fmt.Sprintf("a self-renewal keeps the first certificate's lifetime, %s", seconds(limit)))
 	}
 	return atMost(requested, limit)
@@ -142,7 +142,7 @@ func (g *renewalGrant) Commit(ctx context.Context, _ *pkiv1alpha1.IssuedCertific
 		return nil
 	}
 	// This replica may not have noticed yet that the leader has retired the key.
-	obj, err := g.authorities.Get(serveruser.Context(ctx), authority, &metav1.GetOptions{})
+	obj, err := g.authorities.Get(requestctx.WithServerUser(ctx), authority, &metav1.GetOptions{})
 	if err != nil {
 		return unavailable(err)
 	}

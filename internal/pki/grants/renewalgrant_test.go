@@ -15,13 +15,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 type fakeRevocations struct {
@@ -40,9 +40,9 @@ func (f fakeRevocations) Lookup(*x509.Certificate) *pkiv1alpha1.CertificateRevoc
 func TestRenewalIsRecheckedAfterItsRecordIsStored(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, time.December, 1, 0, 0, 0, 0, time.UTC)
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("test", now, 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("test", now, 0), key)
 	require.NoError(t, err)
 	old, err := ca.Sign(&x509.Certificate{SerialNumber: big.NewInt(0x2a), NotBefore: now, NotAfter: now.Add(time.Hour)}, key.Public())
 	require.NoError(t, err)

@@ -27,15 +27,15 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
 
@@ -119,7 +119,7 @@ type directRecords struct {
 }
 
 func (d directRecords) Get(ctx context.Context, name string, options metav1.GetOptions) (*pkiv1alpha1.IssuedCertificate, error) {
-	record, err := d.storage.Get(serveruser.Context(ctx), name, &options)
+	record, err := d.storage.Get(requestctx.WithServerUser(ctx), name, &options)
 	if err != nil {
 		return nil, err
 	}

@@ -11,13 +11,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // check returns the response for a grant that is not active. After a 503, its machine keeps trying.
@@ -75,7 +75,7 @@ func (s *Service) ListTokens(ctx context.Context) ([]grantstate.Grant, error) {
 	if s.tokens == nil {
 		return nil, nil
 	}
-	list, err := s.tokens.List(serveruser.Context(ctx), &metainternalversion.ListOptions{})
+	list, err := s.tokens.List(requestctx.WithServerUser(ctx), &metainternalversion.ListOptions{})
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (s *Service) certificateFacts(certificate *x509.Certificate, record *pkiv1a
 	if !hasRecord {
 		record = &pkiv1alpha1.IssuedCertificate{}
 	}
-	g := grantstate.Grant{Kind: grantstate.Series, Name: certid.Serial(certificate.SerialNumber), Object: record, Expiry: certificate.NotAfter}
+	g := grantstate.Grant{Kind: grantstate.Series, Name: certs.Serial(certificate.SerialNumber), Object: record, Expiry: certificate.NotAfter}
 	series, expired := record.Spec.SelfRenewal, s.Clock.Now().After(certificate.NotAfter)
 	if expired && series != nil {
 		signer := s.FindSigner(record.Spec.SignerName)
@@ -144,7 +144,7 @@ func (s *Service) seriesFacts(certificate *x509.Certificate, record *pkiv1alpha1
 
 // becomesLogin reports whether a renewal turns a certificate into a login, although no administrator has allowed that.
 func (s *Service) becomesLogin(issuer keyring.Key, signed issuance.Signed) bool {
-	if issuer.ID() == signed.Signer.KeyID() || !certid.AllowsClientAuth(signed.Certificate) {
+	if issuer.ID() == signed.Signer.KeyID() || !certs.AllowsClientAuth(signed.Certificate) {
 		return false
 	}
 	name, next, found := s.Catalog.Issuer(signed.Certificate)

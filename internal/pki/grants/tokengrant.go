@@ -19,9 +19,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
@@ -132,7 +132,7 @@ func (g *tokenGrant) Complete(signed issuance.Signed) error {
 		return g.forbidden("a token yields neither a CA certificate nor requested extensions")
 	case !isSubset(allowed.Usages, signed.CSR.Spec.Usages) && (certificate.KeyUsage == 0 || len(certificate.ExtKeyUsage) == 0):
 		return g.forbidden("the certificate would be valid for any usage; request the usages %q", allowed.Usages)
-	case limit != nil && certificate.NotAfter.Sub(certificate.NotBefore)-certgen.Backdate > seconds(*limit):
+	case limit != nil && certificate.NotAfter.Sub(certificate.NotBefore)-certs.Backdate > seconds(*limit):
 		return g.forbidden("the signer's minDuration exceeds the lifetime that the token allows, %s", seconds(*limit))
 	}
 	if allowed.SelfRenewal {
@@ -150,7 +150,7 @@ func (g *tokenGrant) Commit(ctx context.Context, record *pkiv1alpha1.IssuedCerti
 		return err
 	}
 	for attempt := range commitAttempts {
-		err = g.use(context.WithoutCancel(serveruser.Context(ctx)), record.Spec.SerialNumber)
+		err = g.use(context.WithoutCancel(requestctx.WithServerUser(ctx)), record.Spec.SerialNumber)
 		if err == nil || apierrors.IsUnauthorized(err) {
 			return err
 		}

@@ -26,10 +26,10 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
@@ -165,7 +165,7 @@ func (s *Service) getToken(ctx context.Context, secret enrollauth.Token, resourc
 	if s.tokens == nil {
 		return nil, errUnknownToken
 	}
-	obj, err := s.tokens.Get(serveruser.Context(ctx), secret.Name, &metav1.GetOptions{ResourceVersion: resourceVersion})
+	obj, err := s.tokens.Get(requestctx.WithServerUser(ctx), secret.Name, &metav1.GetOptions{ResourceVersion: resourceVersion})
 	if err != nil && !apierrors.IsNotFound(err) {
 		return nil, err
 	}
@@ -196,7 +196,7 @@ func (s *Service) Run(ctx context.Context) {
 		if !sleep.For(ctx, cleanupPeriod) {
 			return
 		}
-		if err := deleteExpired(serveruser.Context(ctx), s.tokens, s.SteadyClock.Now()); err != nil && ctx.Err() == nil {
+		if err := deleteExpired(requestctx.WithServerUser(ctx), s.tokens, s.SteadyClock.Now()); err != nil && ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to delete expired enrollment tokens; will retry")
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
@@ -64,5 +63,5 @@ func (v View) describeDisputes(g Grant, a *approval) string {
 		return ""
 	}
 	return fmt.Sprintf("a restore may have undone a withdrawal or a change of %s; "+
-		`an administrator must withdraw that again, or run "pinnace acme resume %s"`, grantreport.JoinNames(sets.List(subjects)), g.Name)
+		`an administrator must withdraw that again, or run "pinnace acme resume %s"`, JoinNames(sets.List(subjects)), g.Name)
 }

@@ -16,7 +16,6 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -49,7 +48,7 @@ func (i *Inventory) list(ctx context.Context) (view View, all []Grant, err error
 }
 
 // report returns what it could read, even with an error.
-func (i *Inventory) report(ctx context.Context) (report grantreport.Report, _ error) {
+func (i *Inventory) report(ctx context.Context) (report Report, _ error) {
 	view, grants, err := i.list(ctx)
 	report.Grants = i.refusals.since(i.Clock.Now().Add(-refusalPeriod))
 	// An aggregated server has no series, and its hold ends for one credential at a time.
@@ -57,7 +56,7 @@ func (i *Inventory) report(ctx context.Context) (report grantreport.Report, _ er
 		report.Hold = DescribeHold(view.hold)
 	}
 	for _, g := range grants {
-		report.Grants = append(report.Grants, grantreport.Grant{Kind: string(g.Kind), Name: g.Name, GrantStatus: view.StateOf(g)})
+		report.Grants = append(report.Grants, ReportedGrant{Kind: string(g.Kind), Name: g.Name, GrantStatus: view.StateOf(g)})
 	}
 	return report, err
 }
@@ -84,16 +83,16 @@ func (i *Inventory) StoppedBy(ctx context.Context, revocations ...string) (sente
 		{ACMECredential, `the ACME credentials of this login's user are suspended, until "pinnace acme resume": %s`},
 	} {
 		if len(names[effect.kind]) > 0 {
-			sentences = append(sentences, fmt.Sprintf(effect.format, grantreport.JoinNames(names[effect.kind])))
+			sentences = append(sentences, fmt.Sprintf(effect.format, JoinNames(names[effect.kind])))
 		}
 	}
 	return sentences, nil
 }
 
-// Filter serves grantreport.Path, and warns about a hold in lists of records. It must run after authorization.
+// Filter serves ReportPath, and warns about a hold in lists of records. It must run after authorization.
 func (i *Inventory) Filter(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != grantreport.Path || r.Method != http.MethodGet {
+		if r.URL.Path != ReportPath || r.Method != http.MethodGet {
 			i.warnAboutHold(r)
 			next.ServeHTTP(w, r)
 			return

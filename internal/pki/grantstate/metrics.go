@@ -12,7 +12,6 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -20,7 +19,7 @@ import (
 type collector struct {
 	metrics.BaseStableCollector
 	grants, hold *metrics.Desc
-	source       atomic.Pointer[func() (grantreport.Report, error)]
+	source       atomic.Pointer[func() (Report, error)]
 }
 
 //nolint:gochecknoglobals // the metrics registry is process-wide and rejects duplicates
@@ -37,7 +36,7 @@ var registeredCollector = sync.OnceValue(func() *collector {
 
 // ExportMetrics exports the states of the grants until ctx is done.
 func (i *Inventory) ExportMetrics(ctx context.Context) {
-	source := func() (grantreport.Report, error) {
+	source := func() (Report, error) {
 		ctx, cancel := context.WithTimeout(ctx, readTimeout)
 		defer cancel()
 		return i.report(ctx)

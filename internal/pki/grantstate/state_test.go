@@ -12,10 +12,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -40,9 +39,9 @@ func (r adaRevoked) LoginsOf(users, _ []string) []revocation.Login {
 // The events of these cases happen at one time. A grant without an approval is from an earlier release.
 func TestOrderOfGrantsAndEvents(t *testing.T) {
 	event := time.Now().Truncate(time.Second)
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	root, err := certgen.NewRoot(certgen.DefaultRoot("ca", event, 0), key)
+	root, err := certs.NewRoot(certs.DefaultRoot("ca", event, 0), key)
 	require.NoError(t, err)
 	for name, test := range map[string]struct {
 		kind              Kind
@@ -86,13 +85,13 @@ func TestOrderOfGrantsAndEvents(t *testing.T) {
 		setAnnotation(object, pkiv1alpha1.ApprovalAnnotation, test.approval)
 		creator := &pkiv1alpha1.Requester{Username: test.creator}
 		grant := Grant{Kind: test.kind, Object: object, Creator: creator, LostPermission: test.lostPermission}
-		if got := grantreport.DescribeState(view.StateOf(grant)); got != test.want {
+		if got := DescribeState(view.StateOf(grant)); got != test.want {
 			t.Errorf("%s: got %s, want %s", name, got, test.want)
 		}
 		// A lift gives a credential from an earlier release an approval, which must change nothing by itself.
 		if test.kind == "" {
 			require.NoError(t, view.completeApproval(grant).storeIn(object))
-			if got := grantreport.DescribeState(view.StateOf(grant)); got != test.want {
+			if got := DescribeState(view.StateOf(grant)); got != test.want {
 				t.Errorf("%s: got %s with a complete approval, want %s", name, got, test.want)
 			}
 		}
@@ -101,9 +100,9 @@ func TestOrderOfGrantsAndEvents(t *testing.T) {
 
 func TestOldBootstrapTokenAfterTheReplacementIsRetired(t *testing.T) {
 	rotated := time.Now()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	root, err := certgen.NewRoot(certgen.DefaultRoot("ca", rotated, 0), key)
+	root, err := certs.NewRoot(certs.DefaultRoot("ca", rotated, 0), key)
 	require.NoError(t, err)
 	own := func() keyring.Ring { return keyring.Ring{Replacement: "retired", Keys: []keyring.Key{{CA: root}}} }
 	server := &Server{Catalog: &cacontroller.Catalog{Own: own}}

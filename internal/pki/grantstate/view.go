@@ -10,9 +10,9 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
@@ -97,7 +97,7 @@ func (v View) predatesReplacement(g Grant, a *approval) (predates, certain bool)
 	}
 	if g.Kind == BootstrapToken && a == nil { // earlier releases did not annotate these
 		oldest := ring.Keys[0] // the replacement, unless that has been retired
-		generated := oldest.Certificate().NotBefore.Add(certgen.Backdate)
+		generated := oldest.Certificate().NotBefore.Add(certs.Backdate)
 		return !g.Object.GetCreationTimestamp().After(generated), oldest.ID() == ring.Replacement
 	}
 	return g.Object.GetAnnotations()[keyring.ReplacementAnnotation] != ring.Replacement, true

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
 )
@@ -103,14 +103,14 @@ func (a *attempt) admit(ctx context.Context, w write, seconds **int32, prepare f
 
 // admitUpdate lets admission refuse an update of a subresource. Admission that undoes the approval or changes the certificate
 // also refuses it. Other changes have no effect.
-func (a *attempt) admitUpdate(ctx context.Context, by user.Info, subresource string, csr, old *certificatesv1.CertificateSigningRequest) error {
-	mutated := csr.DeepCopy()
+func (a *attempt) admitUpdate(ctx context.Context, by user.Info, subresource string, request, old *certificatesv1.CertificateSigningRequest) error {
+	mutated := request.DeepCopy()
 	attributes := a.attributes(ctx, a.csrWrite(by, subresource, mutated, old))
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return err
 	}
-	want, _ := certificaterequests.StateOf(csr)
-	if got, _ := certificaterequests.StateOf(mutated); got != want || !bytes.Equal(mutated.Status.Certificate, csr.Status.Certificate) {
+	want, _ := csr.StateOf(request)
+	if got, _ := csr.StateOf(mutated); got != want || !bytes.Equal(mutated.Status.Certificate, request.Status.Certificate) {
 		return a.forbidden(fmt.Errorf("admission changed the result of an update of %s/%s", csrResource, subresource))
 	}
 	return a.Admission.validate(ctx, attributes)

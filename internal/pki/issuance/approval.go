@@ -14,10 +14,10 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/authz"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
 // MayApprove says why a user could not approve CSRs for a signer, or returns "". That takes two permissions, and a user who has
@@ -78,7 +78,7 @@ func Creation(by user.Info, group, resource string) authorizer.Attributes {
 
 // approve returns the CSR with an Approved condition if a renewal, a rule or the requester's permissions approve it.
 func (a *attempt) approve(ctx context.Context, csr *certificatesv1.CertificateSigningRequest) (*certificatesv1.CertificateSigningRequest, error) {
-	approver, reason, by := serveruser.Info(), "AutoApproved", "grant"
+	approver, reason, by := requestctx.ServerUser(), "AutoApproved", "grant"
 	if a.grant == nil || !a.grant.Approved() {
 		switch mismatch, undecided := a.matchRule(ctx, csr); {
 		case a.rule != "":

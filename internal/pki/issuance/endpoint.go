@@ -22,12 +22,12 @@ import (
 	"k8s.io/apiserver/pkg/util/dryrun"
 	"k8s.io/apiserver/pkg/warning"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 )
 
@@ -193,7 +193,7 @@ func (a *attempt) warnAboutDifferences(ctx context.Context) {
 	switch lifetime, requested := certificate.NotAfter.Sub(certificate.NotBefore), time.Duration(*spec.ExpirationSeconds)*time.Second; {
 	case lifetime < requested:
 		warn("signer %s %s the lifetime to %s", spec.SignerName, shortens, duration.HumanDuration(lifetime))
-	case lifetime > requested+certgen.Backdate: // backdating adds to a short lifetime
+	case lifetime > requested+certs.Backdate: // backdating adds to a short lifetime
 		warn("signer %s %s the lifetime to %s", spec.SignerName, extends, duration.HumanDuration(lifetime))
 	}
 }
@@ -254,5 +254,5 @@ func (a *attempt) sign(ctx context.Context, csr *certificatesv1.CertificateSigni
 	}
 	issued := csr.DeepCopy()
 	issued.Status.Certificate = a.result.Chain
-	return a.admitUpdate(ctx, serveruser.Info(), "status", issued, csr)
+	return a.admitUpdate(ctx, requestctx.ServerUser(), "status", issued, csr)
 }

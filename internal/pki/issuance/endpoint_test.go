@@ -26,14 +26,14 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 )
 
@@ -210,7 +210,7 @@ func TestAuthorizerOfCSRs(t *testing.T) {
 		endpoint := Config{Authorizer: authorizer.AuthorizerFunc(func(context.Context, authorizer.Attributes) (authorizer.Decision, string, error) {
 			return test.decision, "not today", test.err
 		})}.Endpoint(issuancestorage.NewREST(issuancestorage.Config{})).(rest.Creater)
-		_, err := endpoint.Create(request.WithUser(t.Context(), serveruser.Info()), newRequest(t), nil, &metav1.CreateOptions{})
+		_, err := endpoint.Create(request.WithUser(t.Context(), requestctx.ServerUser()), newRequest(t), nil, &metav1.CreateOptions{})
 		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%v: got %v, want %q", test.decision, err, test.want)
 		}
@@ -219,7 +219,7 @@ func TestAuthorizerOfCSRs(t *testing.T) {
 
 func newRequest(t *testing.T) *pkiv1alpha1.CertificateIssuance {
 	t.Helper()
-	key, err := certgen.KeyType{Algorithm: x509.ECDSA, Bits: 256}.Generate()
+	key, err := certs.KeyType{Algorithm: x509.ECDSA, Bits: 256}.Generate()
 	require.NoError(t, err)
 	csr, err := cert.MakeCSR(key, &pkix.Name{}, []string{"web.test"}, nil)
 	require.NoError(t, err)

@@ -9,8 +9,8 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // Grants finds the grant behind the credential of a request.

@@ -13,9 +13,9 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // otherSigners labels requests for which no signer was found. Clients choose the names, so they cannot be label values.
@@ -37,7 +37,7 @@ func initMetrics() {
 
 // count records the result of a request, also in the metrics that the controllers keep for CSRs.
 func (a *attempt) count(err error) {
-	signer, result, shared := otherSigners, "Error", certificaterequests.GlobalMetrics()
+	signer, result, shared := otherSigners, "Error", csr.GlobalMetrics()
 	if found := a.Signers.Find(a.request.Spec.SignerName); found != nil {
 		signer = found.Name()
 	}

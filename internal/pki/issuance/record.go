@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -40,12 +40,12 @@ func (d directRecords) Create(
 ) (*pkiv1alpha1.IssuedCertificate, error) {
 	a, record := d.attempt, record.DeepCopy()
 	attributes := a.attributes(ctx, write{
-		by: serveruser.Info(), kind: a.pkiKind("IssuedCertificate"), resource: "issuedcertificates", name: record.Name, object: record,
+		by: requestctx.ServerUser(), kind: a.pkiKind("IssuedCertificate"), resource: "issuedcertificates", name: record.Name, object: record,
 	})
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return nil, err
 	}
 	validate := func(ctx context.Context, _ runtime.Object) error { return a.Admission.validate(ctx, attributes) }
-	_, err := a.RecordStore.Create(serveruser.Context(ctx), record, validate, &options)
+	_, err := a.RecordStore.Create(requestctx.WithServerUser(ctx), record, validate, &options)
 	return record, err
 }

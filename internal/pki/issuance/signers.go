@@ -14,9 +14,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // A request waits for up to keyTimeout until this replica and the leader use the same key. It compares them every keyPeriod.
@@ -112,7 +112,7 @@ func (c *Config) checkKeyTrusted(ctx context.Context, signer *signing.Signer) er
 
 // keyPhase reads the phase of the signer's key from etcd. It is empty if the leader does not report that key.
 func (c *Config) keyPhase(ctx context.Context, signer *signing.Signer) (pkiv1alpha1.KeyPhase, error) {
-	obj, err := c.Authorities.Get(serveruser.Context(ctx), signer.Authority(), &metav1.GetOptions{})
+	obj, err := c.Authorities.Get(requestctx.WithServerUser(ctx), signer.Authority(), &metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return "", nil
 	} else if err != nil {

@@ -19,9 +19,9 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (
@@ -61,7 +61,7 @@ func (p *Programs) Enabled() bool { return p.dir != "" }
 
 // Bind returns the CA with an external key that can sign. Monitor must then cover that key. Other CAs are unchanged.
 // configured is the CA's entry in the signers configuration, or nil.
-func (p *Programs) Bind(ctx context.Context, ca certgen.CA, configured *signers.ExternalKey) certgen.CA {
+func (p *Programs) Bind(ctx context.Context, ca certs.CA, configured *signers.ExternalKey) certs.CA {
 	if ca.External() == nil {
 		return ca
 	}
@@ -77,13 +77,13 @@ func (p *Programs) Bind(ctx context.Context, ca certgen.CA, configured *signers.
 }
 
 // BindForTrial is like Bind, for a key that is not monitored. The result knows nothing of earlier failures.
-func (p *Programs) BindForTrial(ctx context.Context, ca certgen.CA, configured *signers.ExternalKey) certgen.CA {
+func (p *Programs) BindForTrial(ctx context.Context, ca certs.CA, configured *signers.ExternalKey) certs.CA {
 	if ca.External() == nil {
 		return ca
 	}
 	key := *ca.External()
 	key.Device = p.newDevice(ctx, ca.External(), configured)
-	return certgen.CA{Chain: ca.Chain, Signer: &key}
+	return certs.CA{Chain: ca.Chain, Signer: &key}
 }
 
 // device is the state of one key. After a failure it refuses to sign at once, until a probe succeeds. So no request
@@ -91,7 +91,7 @@ func (p *Programs) BindForTrial(ctx context.Context, ca certgen.CA, configured *
 type device struct {
 	programs *Programs
 	// key starts as the stored reference. relocate can replace it with one from the configuration.
-	key        atomic.Pointer[certgen.ExternalKey]
+	key        atomic.Pointer[certs.ExternalKey]
 	configured *signers.ExternalKey
 	firstProbe sync.Once
 	// ctx has the logger. It is never canceled, because requests in flight sign during shutdown.
@@ -105,7 +105,7 @@ type device struct {
 	lastCall time.Time
 }
 
-func (p *Programs) newDevice(ctx context.Context, key *certgen.ExternalKey, configured *signers.ExternalKey) *device {
+func (p *Programs) newDevice(ctx context.Context, key *certs.ExternalKey, configured *signers.ExternalKey) *device {
 	d := &device{programs: p, configured: configured, ctx: context.WithoutCancel(ctx), running: make(chan struct{}, maxRunning)}
 	d.key.Store(key)
 	return d
@@ -123,7 +123,7 @@ func (d *device) relocate(ctx context.Context) {
 		}
 		public, err := d.programs.publicKey(ctx, d.configured.Program, name)
 		if err == nil && public.(interface{ Equal(crypto.PublicKey) bool }).Equal(key.Public()) {
-			d.key.Store(certgen.NewExternalKey(d.configured.Program, name, public))
+			d.key.Store(certs.NewExternalKey(d.configured.Program, name, public))
 			return
 		}
 	}
@@ -202,7 +202,7 @@ func (d *device) probe(ctx context.Context) {
 
 // hashOf returns the hash with which crypto/x509 signs for a key. A cloud KMS refuses any other.
 func hashOf(public crypto.PublicKey) crypto.Hash {
-	switch key := certgen.KeyTypeOf(public); {
+	switch key := certs.KeyTypeOf(public); {
 	case key.Algorithm == x509.Ed25519:
 		return 0
 	case key.Algorithm == x509.ECDSA && key.Bits == 384:
@@ -225,7 +225,7 @@ var availability = sync.OnceValue(func() *metrics.GaugeVec {
 
 // Monitor probes the external keys and exports their state, until ctx is done. inUse returns the bound keys of each CA.
 // changed is called when a key becomes available or unavailable.
-func (p *Programs) Monitor(ctx context.Context, inUse func() map[string][]certgen.CA, changed func()) {
+func (p *Programs) Monitor(ctx context.Context, inUse func() map[string][]certs.CA, changed func()) {
 	var probes sync.WaitGroup
 	defer probes.Wait()
 	type series struct{ authority, key string }

@@ -17,20 +17,20 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 // selfSign returns a CA whose key has been stored and parsed, as after a restart.
-func selfSign(t *testing.T, p *Programs, program, name string) certgen.CA {
+func selfSign(t *testing.T, p *Programs, program, name string) certs.CA {
 	t.Helper()
 	key, err := p.Open(t.Context(), program, name)
 	if err != nil {
 		t.Fatal(Describe(err))
 	}
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("test", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("test", time.Now(), 0), key)
 	if err != nil {
 		t.Fatal(Describe(err))
 	}
@@ -42,14 +42,14 @@ func selfSign(t *testing.T, p *Programs, program, name string) certgen.CA {
 	return p.Bind(t.Context(), ca, nil)
 }
 
-func sign(ca certgen.CA) error {
+func sign(ca certs.CA) error {
 	_, err := ca.Signer.Sign(nil, make([]byte, 32), crypto.SHA256)
 	return err
 }
 
 func wantUnavailable(t *testing.T, err error, text string) {
 	t.Helper()
-	if !errors.Is(err, certgen.ErrKeyUnavailable) || !strings.Contains(err.Error(), text) {
+	if !errors.Is(err, certs.ErrKeyUnavailable) || !strings.Contains(err.Error(), text) {
 		t.Fatalf("got %v, want ErrKeyUnavailable with %q", err, text)
 	}
 }
@@ -133,7 +133,7 @@ func TestFailuresAndRecovery(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		p.Monitor(ctx, func() map[string][]certgen.CA { return map[string][]certgen.CA{"test": {ca}} }, func() {})
+		p.Monitor(ctx, func() map[string][]certs.CA { return map[string][]certs.CA{"test": {ca}} }, func() {})
 	})
 	require.Eventually(t, func() error { return sign(ca) })
 	stop()

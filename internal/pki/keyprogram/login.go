@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // exitRefused is EX_NOPERM of sysexits.h. A program exits with it if another attempt could lock the device.

@@ -25,7 +25,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // Failure is an error of a key program.
@@ -76,13 +76,13 @@ func (p *Programs) run(ctx context.Context, program string, input []byte, args .
 
 // Open asks a program for a public key, and returns a key that can sign. It is an administrator's request, so it also
 // ends a refusal.
-func (p *Programs) Open(ctx context.Context, program, name string) (*certgen.ExternalKey, error) {
+func (p *Programs) Open(ctx context.Context, program, name string) (*certs.ExternalKey, error) {
 	p.loginOf(program, name).refusal.Store(nil)
 	public, err := p.publicKey(ctx, program, name)
 	if err != nil {
 		return nil, err
 	}
-	opened := certgen.NewExternalKey(program, name, public)
+	opened := certs.NewExternalKey(program, name, public)
 	opened.Device = p.newDevice(ctx, opened, nil)
 	return opened, nil
 }
@@ -96,15 +96,15 @@ func (p *Programs) publicKey(ctx context.Context, program, name string) (crypto.
 		output = block.Bytes
 	}
 	public, err := x509.ParsePKIXPublicKey(output)
-	if err != nil || certgen.KeyTypeOf(public) == (certgen.KeyType{}) {
+	if err != nil || certs.KeyTypeOf(public) == (certs.KeyType{}) {
 		return nil, fmt.Errorf("key program %s did not print an RSA, ECDSA or Ed25519 public key in PEM or DER form", program)
 	}
 	return public, nil
 }
 
 // sign runs a program, and returns its signature only if that is valid.
-func (p *Programs) sign(ctx context.Context, key *certgen.ExternalKey, digest []byte, hash crypto.Hash) ([]byte, error) {
-	algorithm := certgen.KeyTypeOf(key.Public()).Algorithm.String()
+func (p *Programs) sign(ctx context.Context, key *certs.ExternalKey, digest []byte, hash crypto.Hash) ([]byte, error) {
+	algorithm := certs.KeyTypeOf(key.Public()).Algorithm.String()
 	if hash != 0 {
 		algorithm += "-" + strings.ReplaceAll(hash.String(), "-", "")
 	}

@@ -20,7 +20,7 @@ import (
 	"k8s.io/klog/v2"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 const bundleResource = "clustertrustbundles"

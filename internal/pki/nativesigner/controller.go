@@ -23,11 +23,11 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 // Name identifies the controller in user agents and managed fields.
@@ -53,7 +53,7 @@ type Controller struct {
 
 	Bundles  *Bundles
 	Recorder certrecords.Recorder
-	Metrics  *certificaterequests.Metrics
+	Metrics  *csr.Metrics
 }
 
 // Run serves CSRs until ctx is done. While no signer has nativeRequests it makes no API calls, and so needs no permissions.
@@ -86,21 +86,21 @@ func (c Controller) serve(ctx context.Context, events record.EventBroadcaster) {
 
 	informer := c.newInformer()
 	defer c.Metrics.SetNativeSource(informer)()
-	config := func(controller string, changed <-chan struct{}) certificaterequests.Config {
-		return certificaterequests.Config{
+	config := func(controller string, changed <-chan struct{}) csr.Config {
+		return csr.Config{
 			Requests: c.Client.CertificatesV1().CertificateSigningRequests(), Informer: informer, Native: true, Signers: c.Signers, Changed: changed,
-			Metrics: c.Metrics, Events: certificaterequests.NewEvents(events.NewRecorder(scheme.Scheme, corev1.EventSource{Component: controller})),
+			Metrics: c.Metrics, Events: csr.NewEvents(events.NewRecorder(scheme.Scheme, corev1.EventSource{Component: controller})),
 		}
 	}
 	approveAgain, signAgain := make(chan struct{}, 1), make(chan struct{}, 1)
-	approver := certificateapproval.Config{
-		Config: config(certificateapproval.Name, approveAgain), Reviews: c.Client.AuthorizationV1().SubjectAccessReviews(), SelfApprovalGrace: selfApprovalGrace,
+	approverConfig := approver.Config{
+		Config: config(approver.Name, approveAgain), Reviews: c.Client.AuthorizationV1().SubjectAccessReviews(), SelfApprovalGrace: selfApprovalGrace,
 	}
-	signer := config(certificatesigning.Name, signAgain)
-	signer.Requests = newRecordingClient(signer, c.Bundles, c.Recorder)
+	signerConfig := config(signer.Name, signAgain)
+	signerConfig.Requests = newRecordingClient(signerConfig, c.Bundles, c.Recorder)
 	wg.Go(func() { informer.RunWithContext(ctx) })
-	wg.Go(func() { certificateapproval.New(approver).Run(ctx) })
-	wg.Go(func() { certificatesigning.New(signer).Run(ctx) })
+	wg.Go(func() { approver.New(approverConfig).Run(ctx) })
+	wg.Go(func() { signer.New(signerConfig).Run(ctx) })
 
 	for retry := minRetry; ctx.Err() == nil && len(c.nativeSigners()) > 0; {
 		delay := resyncPeriod
@@ -133,7 +133,7 @@ func (c Controller) newInformer() cache.SharedInformer {
 	source := cache.NewListWatchFromClient(c.Client.CertificatesV1().RESTClient(), "certificatesigningrequests", metav1.NamespaceAll, c.Selector)
 	informer := cache.NewSharedInformer(source, &certificatesv1.CertificateSigningRequest{}, 0)
 	// The errors below are ignored, because these calls fail only if the informer has already been started.
-	_ = informer.SetTransform(certificaterequests.StripManagedFields)
+	_ = informer.SetTransform(csr.StripManagedFields)
 	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, reflector *cache.Reflector, err error) {
 		if !apierrors.IsForbidden(err) {
 			cache.DefaultWatchErrorHandler(ctx, reflector, err)

@@ -29,13 +29,13 @@ import (
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	pkifake "github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 func load(t *testing.T, native bool) (*signing.Signers, *cacontroller.Catalog) {
@@ -130,24 +130,24 @@ func TestRetriesKeepOneRecord(t *testing.T) {
 	var sent int
 	csrs.PrependReactor("update", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		sent++
-		csr := action.(clienttesting.UpdateAction).GetObject().(*certificatesv1.CertificateSigningRequest)
-		chain, err := cert.ParseCertsPEM(csr.Status.Certificate)
+		request := action.(clienttesting.UpdateAction).GetObject().(*certificatesv1.CertificateSigningRequest)
+		chain, err := cert.ParseCertsPEM(request.Status.Certificate)
 		require.NoError(t, err)
 		if found, err := recorder.Records.Find(t.Context(), chain[0]); found == nil || !found.Spec.Request.Native {
 			t.Errorf("the host got a certificate with the record %v, %v", found, err)
 		}
 		switch failing {
 		case "conflict":
-			return true, nil, apierrors.NewConflict(certificatesv1.Resource("certificatesigningrequests"), csr.Name, errors.New("modified"))
+			return true, nil, apierrors.NewConflict(certificatesv1.Resource("certificatesigningrequests"), request.Name, errors.New("modified"))
 		case "timeout":
 			return true, nil, context.DeadlineExceeded
 		}
-		return true, csr, nil
+		return true, request, nil
 	})
 	events := record.NewFakeRecorder(10)
-	client := newRecordingClient(certificaterequests.Config{
+	client := newRecordingClient(csr.Config{
 		Requests: csrs.CertificatesV1().CertificateSigningRequests(), Signers: func() *signing.Signers { return set },
-		Events: certificaterequests.NewEvents(events), Metrics: certificaterequests.NewMetrics(),
+		Events: csr.NewEvents(events), Metrics: csr.NewMetrics(),
 	}, NewBundles(host.Discovery().RESTClient(), catalog), recorder)
 
 	type totals struct{ Records, Sent, Events int }
@@ -161,12 +161,12 @@ func TestRetriesKeepOneRecord(t *testing.T) {
 		{"", totals{1, 3, 5}},
 	} {
 		failing = step.failing
-		csr := gen.CSR("robot", gen.Approved())
-		chain, err := set.Find(csr.Spec.SignerName).Sign(csr)
+		request := gen.CSR("robot", gen.Approved())
+		chain, err := set.Find(request.Spec.SignerName).Sign(request)
 		require.NoError(t, err)
-		csr.Status.Certificate = chain
+		request.Status.Certificate = chain
 		// The queue does not retry after NotFound.
-		if _, err := client.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); (err == nil) != (failing == "") || apierrors.IsNotFound(err) {
+		if _, err := client.UpdateStatus(t.Context(), request, metav1.UpdateOptions{}); (err == nil) != (failing == "") || apierrors.IsNotFound(err) {
 			t.Errorf("failing %q: unexpected error %v", failing, err)
 		}
 		list, err := recorder.Records.API.List(t.Context(), metav1.ListOptions{})
@@ -191,17 +191,17 @@ func TestUpdateOutlastsLeadership(t *testing.T) {
 	})
 	leading, resign := context.WithCancel(t.Context())
 	defer resign()
-	client := newRecordingClient(certificaterequests.Config{
+	client := newRecordingClient(csr.Config{
 		Requests: host.CertificatesV1().CertificateSigningRequests(), Signers: func() *signing.Signers { return set },
 	}, NewBundles(host.Discovery().RESTClient(), catalog), certrecords.Recorder{
 		Records:  certrecords.Client{API: pkifake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()},
 		CheckKey: func(context.Context, *x509.Certificate) error { resign(); return nil },
 	})
-	csr := gen.CSR("robot", gen.Approved())
-	chain, err := set.Find(csr.Spec.SignerName).Sign(csr)
+	request := gen.CSR("robot", gen.Approved())
+	chain, err := set.Find(request.Spec.SignerName).Sign(request)
 	require.NoError(t, err)
-	csr.Status.Certificate = chain
-	_, err = client.UpdateStatus(leading, csr, metav1.UpdateOptions{})
+	request.Status.Certificate = chain
+	_, err = client.UpdateStatus(leading, request, metav1.UpdateOptions{})
 	require.NoError(t, err)
 }
 
@@ -226,7 +226,7 @@ func TestWatchesOnlyWhileOptedIn(t *testing.T) {
 		defer close(ended)
 		Controller{
 			Client: host, Selector: fields.Everything(), Signers: current.Load, Changed: changed,
-			Bundles: NewBundles(host.Discovery().RESTClient(), catalog), Metrics: certificaterequests.NewMetrics(),
+			Bundles: NewBundles(host.Discovery().RESTClient(), catalog), Metrics: csr.NewMetrics(),
 		}.Run(ctx, events)
 	}()
 	changed <- struct{}{}
@@ -253,18 +253,18 @@ func TestFullCSRGetsNoRecord(t *testing.T) {
 	var patched string
 	host := newHost(t, serveDiscovery(map[string]string{"v1": bundleResource}, &patched))
 	for size, wantRecords := range map[int]int{1500 << 10: 1, 1535 << 10: 0} {
-		csr := gen.CSR("robot", gen.Approved())
-		csr.Status.Conditions[0].Message = strings.Repeat("x", size)
+		request := gen.CSR("robot", gen.Approved())
+		request.Status.Conditions[0].Message = strings.Repeat("x", size)
 		records := certrecords.Client{API: pkifake.NewSimpleClientset().PKIV1alpha1().IssuedCertificates()}
-		client := newRecordingClient(certificaterequests.Config{
-			Requests: fake.NewClientset(csr).CertificatesV1().CertificateSigningRequests(), Signers: func() *signing.Signers { return set },
+		client := newRecordingClient(csr.Config{
+			Requests: fake.NewClientset(request).CertificatesV1().CertificateSigningRequests(), Signers: func() *signing.Signers { return set },
 		}, NewBundles(host.Discovery().RESTClient(), catalog), certrecords.Recorder{
 			Records: records, CheckKey: func(context.Context, *x509.Certificate) error { return nil },
 		})
-		chain, err := set.Find(csr.Spec.SignerName).Sign(csr)
+		chain, err := set.Find(request.Spec.SignerName).Sign(request)
 		require.NoError(t, err)
-		csr.Status.Certificate = chain
-		if _, err := client.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); apierrors.IsRequestEntityTooLargeError(err) != (wantRecords == 0) {
+		request.Status.Certificate = chain
+		if _, err := client.UpdateStatus(t.Context(), request, metav1.UpdateOptions{}); apierrors.IsRequestEntityTooLargeError(err) != (wantRecords == 0) {
 			t.Errorf("%d bytes: unexpected result %v", size, err)
 		}
 		list, err := records.API.List(t.Context(), metav1.ListOptions{})

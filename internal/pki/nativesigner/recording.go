@@ -18,9 +18,9 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/sizelimit"
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 const (
@@ -35,7 +35,7 @@ const (
 // stored. For this server's own CSRs, the /status endpoint writes the record.
 type recordingClient struct {
 	certificatesclient.CertificateSigningRequestInterface
-	config   certificaterequests.Config
+	config   csr.Config
 	bundles  *Bundles
 	recorder certrecords.Recorder
 	// attempts maps the UID of a CSR to its *attempt. The queue never handles a CSR in two workers at once.
@@ -53,37 +53,37 @@ type attempt struct {
 	recorded   bool
 }
 
-func newRecordingClient(config certificaterequests.Config, bundles *Bundles, recorder certrecords.Recorder) *recordingClient {
+func newRecordingClient(config csr.Config, bundles *Bundles, recorder certrecords.Recorder) *recordingClient {
 	return &recordingClient{CertificateSigningRequestInterface: config.Requests, config: config, bundles: bundles, recorder: recorder, attempts: lru.New(maxAttempts)}
 }
 
 // UpdateStatus stores a certificate or a Failed condition, and reports why it could not.
 func (c *recordingClient) UpdateStatus(
-	ctx context.Context, csr *certificatesv1.CertificateSigningRequest, options metav1.UpdateOptions,
+	ctx context.Context, request *certificatesv1.CertificateSigningRequest, options metav1.UpdateOptions,
 ) (updated *certificatesv1.CertificateSigningRequest, err error) {
-	signer := c.config.Signers().FindNative(csr.Spec.SignerName)
+	signer := c.config.Signers().FindNative(request.Spec.SignerName)
 	if signer == nil {
-		return nil, fmt.Errorf("%w: a reload has turned nativeRequests off", certificaterequests.ErrNotYet)
+		return nil, fmt.Errorf("%w: a reload has turned nativeRequests off", csr.ErrNotYet)
 	}
-	if len(csr.Status.Certificate) > 0 && !fitsInEtcd(csr) {
+	if len(request.Status.Certificate) > 0 && !fitsInEtcd(request) {
 		return nil, apierrors.NewRequestEntityTooLargeError("the object would exceed etcd's default size limit of 1.5 MiB")
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(finishTimeout, cancel) })()
-	if len(csr.Status.Certificate) > 0 {
-		csr = csr.DeepCopy()
-		csr.Status.Certificate, err = c.prepare(limited, signer, csr)
+	if len(request.Status.Certificate) > 0 {
+		request = request.DeepCopy()
+		request.Status.Certificate, err = c.prepare(limited, signer, request)
 	}
 	if err == nil {
-		updated, err = c.CertificateSigningRequestInterface.UpdateStatus(limited, csr, options)
+		updated, err = c.CertificateSigningRequestInterface.UpdateStatus(limited, request, options)
 	}
 	switch {
 	case err == nil, apierrors.IsNotFound(err):
-		c.attempts.Remove(csr.UID)
+		c.attempts.Remove(request.UID)
 	case !apierrors.IsConflict(err) && ctx.Err() == nil:
 		c.config.Metrics.Failed(signer, err)
-		c.config.Events.Eventf(csr, corev1.EventTypeWarning, "SigningFailed", "Signer %s failed and will retry: %v", signer.Name(), err)
+		c.config.Events.Eventf(request, corev1.EventTypeWarning, "SigningFailed", "Signer %s failed and will retry: %v", signer.Name(), err)
 	}
 	return updated, err
 }

@@ -24,8 +24,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 // Name identifies the controller in user agents and managed fields.

@@ -23,8 +23,8 @@ import (
 	"k8s.io/component-base/metrics/testutil"
 
 	"github.com/pinnace-io/pinnace/internal/pki/poddenials"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const testSigner = "example.com/pods"

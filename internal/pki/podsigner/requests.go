@@ -21,7 +21,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/poddenials"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 const workers = 4

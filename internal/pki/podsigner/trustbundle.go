@@ -14,9 +14,9 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/process/sleep"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // republishPeriod is the longest time until an edited or deleted ClusterTrustBundle is restored.

@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
@@ -142,7 +142,7 @@ func TestCleanerKeepsTheKeysOfASeries(t *testing.T) {
 	ca, first, second, third := newCA(t), newCA(t), newCA(t), newCA(t)
 	for serial, r := range map[int64]struct {
 		origin   string
-		keyOf    certgen.CA
+		keyOf    certs.CA
 		lifetime time.Duration
 	}{
 		1: {"01", first, -5 * time.Hour}, 2: {"01", first, -3 * time.Hour}, 3: {"01", first, -4 * time.Hour},

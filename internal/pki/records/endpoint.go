@@ -18,7 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/util/dryrun"
 
 	"github.com/pinnace-io/pinnace/internal/etcd/sizelimit"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
@@ -64,7 +64,7 @@ func (e recordingEndpoint) Update(
 	}
 	updated, created, err := e.StatusEndpoint.Update(ctx, name, info, validateCreate, validateAndRecord, forceAllowCreate, options)
 	// An external signer has its certificate in any case, and gets the same response as from kube-apiserver.
-	if signer, ok := request.UserFrom(ctx); ok && serveruser.Is(signer) && recorded != nil {
+	if signer, ok := request.UserFrom(ctx); ok && requestctx.IsServerUser(signer) && recorded != nil {
 		if err = sizelimit.Explain(err); apierrors.IsRequestEntityTooLargeError(err) {
 			e.recorder.discard(ctx, recorded)
 		}
@@ -77,7 +77,7 @@ func (e recordingEndpoint) record(ctx context.Context, certificate *x509.Certifi
 	if signer, ok := request.UserFrom(ctx); ok {
 		issuedBy = signer.GetName()
 		// Renewal and revocation trust the records of the server's own signers, so its name alone must not yield one.
-		if issuedBy == user.APIServerUser && !serveruser.Is(signer) {
+		if issuedBy == user.APIServerUser && !requestctx.IsServerUser(signer) {
 			issuedBy += " (a client)"
 		}
 	}

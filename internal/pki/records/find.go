@@ -20,14 +20,14 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // Find returns the record of a certificate, or nil.
 func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
-	for _, name := range certid.RecordNames(certificate) {
+	for _, name := range certs.RecordNames(certificate) {
 		record, err := c.API.Get(ctx, name, metav1.GetOptions{})
 		switch {
 		case apierrors.IsNotFound(err):
@@ -41,9 +41,9 @@ func (c Client) Find(ctx context.Context, certificate *x509.Certificate) (*pkiv1
 }
 
 // FindFingerprint returns the record of the certificate with the given SHA-1 or SHA-256 fingerprint, or nil. The fingerprint must
-// be in the format that certid.Serial returns.
+// be in the format that certs.Serial returns.
 func (c Client) FindFingerprint(ctx context.Context, fingerprint string) (*pkiv1alpha1.IssuedCertificate, error) {
-	matches := func(sum []byte) bool { return certid.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
+	matches := func(sum []byte) bool { return certs.Serial(new(big.Int).SetBytes(sum)) == fingerprint }
 	for record, err := range c.Scan(ctx, fields.Everything()) {
 		if err != nil {
 			return nil, err

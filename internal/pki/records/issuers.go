@@ -8,8 +8,8 @@ import (
 	"crypto/x509"
 	"slices"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -42,7 +42,7 @@ func IssuersOf(authorities ...pkiv1alpha1.CertificateAuthority) (set IssuerSet) 
 		for _, key := range authority.Status.Keys {
 			issuer := newIssuer(key, nil)
 			// The status of an older server lacks the intermediates.
-			if chain := ChainOf(key); len(chain) > 0 && certid.Key(chain[0]) == key.ID {
+			if chain := ChainOf(key); len(chain) > 0 && certs.KeyID(chain[0]) == key.ID {
 				issuer.certificate = chain[0]
 			}
 			set = append(set, issuer)

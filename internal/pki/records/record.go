@@ -20,9 +20,8 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -41,7 +40,7 @@ type Client struct {
 
 // create records a certificate. It is idempotent: a certificate that is stored in several CSRs keeps its first record.
 func (c Client) create(ctx context.Context, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) error {
-	names := certid.RecordNames(certificate)
+	names := certs.RecordNames(certificate)
 	for i, name := range names {
 		record.Name = name
 		_, err := c.API.Create(ctx, record, metav1.CreateOptions{})
@@ -69,7 +68,7 @@ func (c Client) delete(ctx context.Context, certificate *x509.Certificate) error
 
 func newRecord(certificate *x509.Certificate, csr *certificatesv1.CertificateSigningRequest, issuedBy string) *pkiv1alpha1.IssuedCertificate {
 	spec := pkiv1alpha1.IssuedCertificateSpec{
-		SerialNumber: certid.Serial(certificate.SerialNumber),
+		SerialNumber: certs.Serial(certificate.SerialNumber),
 		Subject:      Name(certificate.RawSubject),
 		Issuer:       Name(certificate.RawIssuer),
 		NotBefore:    encodableTime(certificate.NotBefore),
@@ -133,7 +132,7 @@ func RequestedSeconds(certificate *x509.Certificate) int32 {
 	)
 	lifetime := certificate.NotAfter.Sub(certificate.NotBefore)
 	if lifetime < shortLifetime {
-		lifetime -= certgen.Backdate
+		lifetime -= certs.Backdate
 	}
 	return int32(min(max(lifetime/time.Second, minSeconds), math.MaxInt32))
 }

@@ -24,18 +24,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
 )
 
-func newCA(t *testing.T) certgen.CA {
+func newCA(t *testing.T) certs.CA {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("ca", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("ca", time.Now(), 0), key)
 	require.NoError(t, err)
 	return ca
 }
@@ -46,7 +45,7 @@ func newClient() (Client, *fake.Clientset) {
 }
 
 // issue signs a certificate with ca and creates its record. The certificate has the same public key as keyOf.
-func issue(t *testing.T, c Client, ca, keyOf certgen.CA, serial int64, lifetime time.Duration) *x509.Certificate {
+func issue(t *testing.T, c Client, ca, keyOf certs.CA, serial int64, lifetime time.Duration) *x509.Certificate {
 	t.Helper()
 	certificate, err := ca.Sign(&x509.Certificate{
 		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: "ann"}, DNSNames: []string{"a.example"}, NotAfter: time.Now().Add(lifetime),
@@ -82,7 +81,7 @@ func TestSerialNumberCollision(t *testing.T) {
 	for i, certificate := range []*x509.Certificate{issue(t, c, ca, ca, serial, time.Hour), issue(t, c, newCA(t), ca, serial, time.Hour)} {
 		require.NoError(t, c.create(t.Context(), certificate, newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "second signer")))
 		record, err := c.Find(t.Context(), certificate)
-		if err != nil || record.Name != certid.RecordNames(certificate)[i] || record.Spec.IssuedBy != "signer" {
+		if err != nil || record.Name != certs.RecordNames(certificate)[i] || record.Spec.IssuedBy != "signer" {
 			t.Errorf("certificate %d: got %v, %v; want the IssuedCertificate from the first create, named RecordNames()[%d]", i, record, err, i)
 		}
 	}
@@ -96,14 +95,14 @@ func TestSearches(t *testing.T) {
 	issue(t, c, ca, ca, 3, -time.Hour)
 	issue(t, c, forger, forger, 4, 4*time.Hour) // forger has the same name as ca, but a different key
 	revoked := issue(t, c, ca, forger, 5, 5*time.Hour)
-	require.NoError(t, c.MarkRevoked(ctx, certid.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
+	require.NoError(t, c.MarkRevoked(ctx, certs.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
 
 	if last, err := LastUse(c.Scan(ctx, fields.Everything()), ca.Certificate(), nil); err != nil || !last.Equal(sameKey.NotAfter) {
 		t.Errorf("LastUse = %s, %v; want %s", last, err, sameKey.NotAfter)
 	}
 	short, long := sha1.Sum(sameKey.Raw), sha256.Sum256(sameKey.Raw)
 	for sum, want := range map[string]bool{string(short[:]): true, string(long[:]): true, "other": false} {
-		record, err := c.FindFingerprint(ctx, certid.Serial(new(big.Int).SetBytes([]byte(sum))))
+		record, err := c.FindFingerprint(ctx, certs.Serial(new(big.Int).SetBytes([]byte(sum))))
 		if err != nil || (record != nil) != want || (want && record.Spec.SerialNumber != "02") {
 			t.Errorf("FindFingerprint(%x) = %v, %v; want found = %t", sum, record, err, want)
 		}

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -73,6 +73,6 @@ func (r Recorder) discard(ctx context.Context, certificate *x509.Certificate) {
 	defer cancel()
 	if err := r.Records.delete(ctx, certificate); err != nil {
 		klog.FromContext(ctx).Error(err, "Failed to delete the record of a certificate that was not released",
-			"serialNumber", certid.Serial(certificate.SerialNumber))
+			"serialNumber", certs.Serial(certificate.SerialNumber))
 	}
 }

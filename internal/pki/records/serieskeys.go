@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -50,7 +50,7 @@ func seriesKeyOf(record *pkiv1alpha1.IssuedCertificate) (_ seriesKey, ok bool) {
 	if err != nil {
 		return seriesKey{}, false
 	}
-	return seriesKey{record.Spec.SelfRenewal.Origin, certid.Key(certificate)}, true
+	return seriesKey{record.Spec.SelfRenewal.Origin, certs.KeyID(certificate)}, true
 }
 
 func (s seriesKeys) hash(k seriesKey) uint64 { return maphash.Comparable(s.seed, k) }

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate"
 	recordstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate/storage"
@@ -83,7 +83,7 @@ func (t *Tables) currentIssuers() IssuerSet {
 	if !slices.EqualFunc(t.issuers, cas, func(issuer Issuer, ca *x509.Certificate) bool { return issuer.certificate.Equal(ca) }) {
 		t.issuers = nil
 		for _, ca := range cas {
-			t.issuers = append(t.issuers, newIssuer(pkiv1alpha1.AuthorityKey{ID: certid.Key(ca), Subject: Name(ca.RawSubject)}, ca))
+			t.issuers = append(t.issuers, newIssuer(pkiv1alpha1.AuthorityKey{ID: certs.KeyID(ca), Subject: Name(ca.RawSubject)}, ca))
 		}
 	}
 	return t.issuers

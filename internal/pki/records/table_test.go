@@ -14,14 +14,14 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
-func recordFrom(t *testing.T, ca certgen.CA, issuedBy string) pkiv1alpha1.IssuedCertificate {
+func recordFrom(t *testing.T, ca certs.CA, issuedBy string) pkiv1alpha1.IssuedCertificate {
 	t.Helper()
 	certificate, err := ca.Issue(&x509.Certificate{DNSNames: []string{"a.test"}, NotAfter: time.Now().Add(time.Hour)}, ca.Signer.Public(), nil)
 	require.NoError(t, err)

@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/warning"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // revokeKey revokes all other unexpired certificates for a compromised key, and an expired one of each other series that
@@ -45,7 +45,7 @@ func (c *creation) revokeKey(ctx context.Context, revokedTarget target) error {
 			continue
 		}
 		err = c.revokeOther(ctx, certificate, pkiv1alpha1.ReasonKeyCompromise)
-		switch serial := certid.Serial(certificate.SerialNumber); {
+		switch serial := certs.Serial(certificate.SerialNumber); {
 		case err == nil:
 			warning.AddWarning(ctx, "", "also revoked certificate "+serial+", which has the same key")
 		case apierrors.IsAlreadyExists(err):

@@ -19,10 +19,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -109,13 +108,13 @@ func (c *CRLs) get(ctx context.Context, key keyring.Key) (signedCRL, error) {
 		content = fmt.Appendln(content, e.SerialNumber, e.ReasonCode)
 		serials.Insert(e.SerialNumber.String())
 	}
-	version := certid.Hash(content)
+	version := certs.Hash(content)
 	if version != state.latest.version {
 		// Derive the CRL number from the time, so that it also increases across replicas and after a backup is restored.
 		state.number = max(state.number+1, confirmedAt.UnixMicro())
 		nextUpdate := now.Add(c.Lifetime)
 		der, err := key.SignCRL(entries, state.number, now, nextUpdate)
-		if errors.Is(err, certgen.ErrKeyUnavailable) && now.Before(state.latest.nextUpdate) && state.latest.serials.IsSuperset(serials) {
+		if errors.Is(err, certs.ErrKeyUnavailable) && now.Before(state.latest.nextUpdate) && state.latest.serials.IsSuperset(serials) {
 			return state.latest, nil // it still lists every revocation
 		} else if err != nil {
 			return signedCRL{}, err

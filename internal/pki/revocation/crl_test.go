@@ -19,7 +19,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -42,7 +42,7 @@ func TestCRL(t *testing.T) {
 			require.NoError(r, crl.CheckSignatureFrom(r.web.Certificate()))
 			got := map[string]int{}
 			for _, e := range crl.RevokedCertificateEntries {
-				got[certid.Serial(e.SerialNumber)] += e.ReasonCode // add, so that a duplicate entry fails the comparison
+				got[certs.Serial(e.SerialNumber)] += e.ReasonCode // add, so that a duplicate entry fails the comparison
 			}
 			if diff := cmp.Diff(reasons, got); diff != "" || (crl.Number.Cmp(number) > 0) != wantNew {
 				r.Errorf("%s: number %s follows %s, want an increase: %t; reason codes (-want +got):\n%s", step, crl.Number, number, wantNew, diff)

@@ -15,9 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -59,9 +58,9 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 		crl, err := e.crls.get(ctx, key)
 		switch {
 		case errors.Is(err, keyring.ErrNoCRLSign) && key.Phase != keyring.Active,
-			errors.Is(err, certgen.ErrKeyUnavailable) && key.Phase == keyring.Pending:
+			errors.Is(err, certs.ErrKeyUnavailable) && key.Phase == keyring.Pending:
 			continue // no client can depend on that CRL
-		case errors.Is(err, errNotCurrent), errors.Is(err, certgen.ErrKeyUnavailable):
+		case errors.Is(err, errNotCurrent), errors.Is(err, certs.ErrKeyUnavailable):
 			return nil, apierrors.NewServiceUnavailable(fmt.Sprintf("key %s: %v", key.ID(), err))
 		case errors.Is(err, keyring.ErrNoCRLSign):
 			return nil, apierrors.NewBadRequest(fmt.Sprintf("CA %q has no CRL: %v", name, err))
@@ -72,6 +71,6 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 		versions = append(versions, crl.version...)
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		serveCRL(w, r, pemContentType, certid.Hash(versions), body)
+		serveCRL(w, r, pemContentType, certs.Hash(versions), body)
 	}), nil
 }

@@ -25,12 +25,12 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/authz"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation"
 	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
 )

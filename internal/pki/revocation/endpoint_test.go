@@ -18,7 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -64,7 +64,7 @@ func TestRevokeRejects(t *testing.T) {
 			"name the authority that issued it":        {SerialNumber: strings.Repeat("ab", 10)},
 			"appears to be decimal":                    {SerialNumber: strings.Repeat("12", 15)},
 			"exceeds 20 octets":                        {SerialNumber: strings.Repeat("ab", 32)},
-			"but the fingerprint of":                   {SerialNumber: certid.Serial(new(big.Int).SetBytes(fingerprint[:]))},
+			"but the fingerprint of":                   {SerialNumber: certs.Serial(new(big.Int).SetBytes(fingerprint[:]))},
 			`not a key of authority "pinnace"`:         {SerialNumber: serialOf(recorded), Authority: "pinnace"},
 			"is a root CA":                             specOf(r.web.Certificate(), ""),
 			"is not one of this server's CAs":          specOf(r.issue(r.newCA("web"), key, ""), ""), // same issuer name, other key

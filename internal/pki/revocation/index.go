@@ -29,7 +29,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -204,7 +204,7 @@ func isTemporary(ctx context.Context, err error) bool {
 // reads etcd directly, because the API responds alike to a value that it cannot decode and to a failure of etcd.
 func (x *Index) SeriesRecord(ctx context.Context, certificate *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error) {
 	// Only this server issues such certificates, and their random serial numbers are the names of their records.
-	response, err := x.store.KV().Get(ctx, x.store.prefix+certid.Serial(certificate.SerialNumber))
+	response, err := x.store.KV().Get(ctx, x.store.prefix+certs.Serial(certificate.SerialNumber))
 	if err != nil || len(response.Kvs) == 0 {
 		return nil, err
 	}

@@ -21,12 +21,11 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/warning"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // Login is a client certificate that was revoked, and not only superseded.
@@ -62,14 +61,14 @@ func (s *Set) LoginsOf(users, credentialIDs []string) (logins []Login) {
 
 // identifyLogin sets the fields by which LoginsOf finds the entry.
 func (e *entry) identifyLogin(certificate *x509.Certificate) {
-	if e.Spec.Reason == pkiv1alpha1.ReasonSuperseded || !certid.AllowsClientAuth(certificate) {
+	if e.Spec.Reason == pkiv1alpha1.ReasonSuperseded || !certs.AllowsClientAuth(certificate) {
 		return
 	}
 	e.loginID = fmt.Sprintf("X509SHA256=%x", sha256.Sum256(certificate.Raw))
 	// Earlier releases did not set status.login. A certificate from a client CA has no authority.
 	if e.Status.Login || e.Status.Authority == signers.OwnAuthority || e.Status.Authority == "" {
 		e.user = certificate.Subject.CommonName
-		e.loginKey = certid.Key(certificate)
+		e.loginKey = certs.KeyID(certificate)
 	}
 }
 
@@ -83,14 +82,14 @@ func (s *Set) mayRenewRevoked(certificate *x509.Certificate) bool {
 		if e.Status.Origin == "" || e.Status.Subject != certrecords.Name(certificate.RawSubject) {
 			return false
 		}
-		issued := certificate.NotBefore.Add(certgen.Backdate)
-		return !issued.After(e.CreationTimestamp.Time) || e.loginKey == certid.Key(certificate)
+		issued := certificate.NotBefore.Add(certs.Backdate)
+		return !issued.After(e.CreationTimestamp.Time) || e.loginKey == certs.KeyID(certificate)
 	})
 }
 
 // isLogin reports whether the server, or its cluster, may accept the target as a client certificate.
 func (c Config) isLogin(t target) bool {
-	if t.chain == nil || !certid.AllowsClientAuth(t.chain[0]) {
+	if t.chain == nil || !certs.AllowsClientAuth(t.chain[0]) {
 		return false
 	}
 	authority, key, found := c.Catalog.Issuer(t.chain[0])

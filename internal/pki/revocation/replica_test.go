@@ -30,16 +30,15 @@ import (
 	"k8s.io/klog/v2"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
 	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
 )
@@ -59,7 +58,7 @@ type replica struct {
 	// The recordEtcd has a copy of each record, for the index.
 	etcd, recordEtcd *fakeEtcd
 	endpoint         rest.Creater
-	own, web, client certgen.CA
+	own, web, client certs.CA
 	// deniedSigner is the only signer whose certificates the user is not authorized to revoke.
 	deniedSigner string
 }
@@ -116,25 +115,25 @@ func withReplica(t *testing.T, test func(*replica)) {
 }
 
 func (r *replica) newKey() crypto.Signer {
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(r, err)
 	return key
 }
 
-func (r *replica) newCA(name string) certgen.CA {
-	ca, err := certgen.NewRoot(certgen.DefaultRoot(name, time.Now(), 0), r.newKey())
+func (r *replica) newCA(name string) certs.CA {
+	ca, err := certs.NewRoot(certs.DefaultRoot(name, time.Now(), 0), r.newKey())
 	require.NoError(r, err)
 	return ca
 }
 
-func (r *replica) ring(ca certgen.CA) keyring.Ring {
+func (r *replica) ring(ca certs.CA) keyring.Ring {
 	ring, err := keyring.New(ca.Chain, ca.Signer)
 	require.NoError(r, err)
 	return ring
 }
 
 // issue returns a client certificate that is valid for a day. If signer is not empty, the certificate also gets a record.
-func (r *replica) issue(ca certgen.CA, key crypto.Signer, signer string, groups ...string) *x509.Certificate {
+func (r *replica) issue(ca certs.CA, key crypto.Signer, signer string, groups ...string) *x509.Certificate {
 	leaf, err := ca.Issue(&x509.Certificate{Subject: pkix.Name{CommonName: "ann", Organization: groups}, NotAfter: time.Now().Add(24 * time.Hour)}, key.Public(), nil)
 	require.NoError(r, err)
 	if signer != "" {
@@ -178,7 +177,7 @@ func (r *replica) wantError(err error, part string) {
 	}
 }
 
-func serialOf(c *x509.Certificate) string { return certid.Serial(c.SerialNumber) }
+func serialOf(c *x509.Certificate) string { return certs.Serial(c.SerialNumber) }
 
 func specOf(c *x509.Certificate, reason pkiv1alpha1.RevocationReason) spec {
 	return spec{Certificate: string(userfile.EncodeCertificates(c)), Reason: reason}

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -57,7 +57,7 @@ func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
 	if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
 		e.identifyLogin(chain[0])
 		if e.compromised() {
-			e.keyID = certid.Key(chain[0])
+			e.keyID = certs.KeyID(chain[0])
 		}
 	}
 	revocation.Spec.Certificate = ""
@@ -139,7 +139,7 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 	if len(s.byName) == 0 {
 		return nil
 	}
-	for _, e := range s.bySerial[certid.Serial(certificate.SerialNumber)] {
+	for _, e := range s.bySerial[certs.Serial(certificate.SerialNumber)] {
 		if e.covers(certificate.RawIssuer) {
 			return e.CertificateRevocation
 		}
@@ -147,7 +147,7 @@ func (s *Set) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevo
 	if len(s.byKey) == 0 {
 		return nil
 	}
-	for _, e := range s.byKey[certid.Key(certificate)] {
+	for _, e := range s.byKey[certs.KeyID(certificate)] {
 		revokesAdminKey := e.Status.AdminKeyID != "" && isAdmin(certificate)
 		blocksKeyForIssuer := e.compromised() && e.covers(certificate.RawIssuer)
 		if revokesAdminKey || blocksKeyForIssuer {
@@ -184,7 +184,7 @@ func (s *Set) Compromised(key crypto.PublicKey) bool {
 		return false
 	}
 	der, err := x509.MarshalPKIXPublicKey(key)
-	return err == nil && slices.ContainsFunc(s.byKey[certid.Hash(der)], (*entry).compromised)
+	return err == nil && slices.ContainsFunc(s.byKey[certs.Hash(der)], (*entry).compromised)
 }
 
 // OriginRevoked reports whether a revocation has ended the self-renewal of the certificates with the given origin.

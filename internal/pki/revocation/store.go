@@ -20,10 +20,10 @@ import (
 	"k8s.io/apiserver/pkg/storage/value"
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // pageSize is the number of objects that are read from etcd per request. Paging limits memory use.

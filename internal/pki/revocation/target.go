@@ -21,13 +21,13 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 const (
@@ -89,7 +89,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	decimal, isDecimal := new(big.Int).SetString(spec.SerialNumber, 10)
 	isDecimal = isDecimal && len(spec.SerialNumber) >= minDecimalDigits
 	if err == nil && len(records) == 0 && isDecimal {
-		records, err = c.findSerial(ctx, certid.Serial(decimal))
+		records, err = c.findSerial(ctx, certs.Serial(decimal))
 	}
 	if err != nil {
 		return target{}, err
@@ -122,7 +122,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	case len(found) > 1:
 		return invalid("%d certificates have this serial number; give the certificate itself", len(found))
 	case isDecimal:
-		return invalid("no record has this serial number, which appears to be decimal; give the certificate itself, or the hexadecimal form %s", certid.Serial(decimal))
+		return invalid("no record has this serial number, which appears to be decimal; give the certificate itself, or the hexadecimal form %s", certs.Serial(decimal))
 	case number.BitLen() > maxSerialBits:
 		return invalid("no record has this serial number, and its encoding exceeds 20 octets; if it is a fingerprint, give the certificate itself")
 	case spec.Authority == "":
@@ -137,7 +137,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 
 // findSerial returns the records of a serial number. Only a long one is the name of its record.
 func (c Config) findSerial(ctx context.Context, serial string) ([]*pkiv1alpha1.IssuedCertificate, error) {
-	if !certid.IsRecordName(serial) {
+	if !certs.IsRecordName(serial) {
 		return c.Index.find(ctx, hasSerial(serial))
 	}
 	record, err := c.Records.API.Get(ctx, serial, metav1.GetOptions{})
@@ -189,7 +189,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		return invalid("%q is a root CA, which cannot be revoked; rotate the CA and retire its key", certrecords.Name(certificate.RawSubject))
 	}
 	t = target{chain: chain, status: pkiv1alpha1.CertificateRevocationStatus{
-		SerialNumber: certid.Serial(certificate.SerialNumber), Subject: certrecords.Name(certificate.RawSubject),
+		SerialNumber: certs.Serial(certificate.SerialNumber), Subject: certrecords.Name(certificate.RawSubject),
 		Issuers: [][]byte{certificate.RawIssuer}, NotAfter: metav1.NewTime(certificate.NotAfter),
 	}}
 	// Ignore errors from an unreadable IssuedCertificate, so that the certificate can still be revoked.
@@ -200,14 +200,14 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	// Do not stop at the first match, because several configured CAs can share one key.
 	for _, authority := range c.Catalog.All() {
 		if issuer := issuerIn(authority, certificate); issuer != nil {
-			t.nameSuffix, t.status.Authority = certid.Key(issuer), cmp.Or(t.status.Authority, authority.Name)
+			t.nameSuffix, t.status.Authority = certs.KeyID(issuer), cmp.Or(t.status.Authority, authority.Name)
 			t.signers = append(t.signers, signersOf(authority)...)
 		}
 	}
 	now := c.Clock.Now()
 	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
 		// Revoke the administrator's key too. Even if this certificate has expired, a renewed certificate for the key may be valid.
-		t.status.AdminKeyID = certid.Key(certificate)
+		t.status.AdminKeyID = certs.KeyID(certificate)
 		if last := now.Add(adminLifetime); last.After(certificate.NotAfter) {
 			t.status.NotAfter = metav1.NewTime(last)
 		}
@@ -223,7 +223,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		issuer := c.clientIssuer(chain)
 		if issuer == nil && t.record != nil && t.record.Spec.IssuedBy == user.APIServerUser {
 			if reachesOthers {
-				t.nameSuffix, t.signers = certid.Hash(certificate.RawIssuer), []string{t.record.Spec.SignerName}
+				t.nameSuffix, t.signers = certs.Hash(certificate.RawIssuer), []string{t.record.Spec.SignerName}
 				t.addRenewals(renewal)
 				return t, nil
 			}
@@ -233,7 +233,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 			return invalid("the issuer %q is not one of this server's CAs, so a revocation here would have no effect; ask that CA to revoke the certificate",
 				certrecords.Name(certificate.RawIssuer))
 		}
-		t.nameSuffix, t.signers = certid.Key(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
+		t.nameSuffix, t.signers = certs.KeyID(issuer), []string{certificatesv1.KubeAPIServerClientSignerName}
 		return t, nil
 	}
 	// Authorize against the IssuedCertificate's signer name only if this server issued the certificate. An external signer can

@@ -24,7 +24,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
@@ -37,10 +37,10 @@ import (
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // Config configures Services. All fields are required.
@@ -151,7 +151,7 @@ func (s *Services) CheckCAFiles(ctx context.Context) error {
 		return nil
 	}
 	return s.checkCAFiles(ctx, func(ctx context.Context, name string) (pkiv1alpha1.CertificateAuthorityStatus, error) {
-		stored, err := s.authorities.Get(serveruser.Context(ctx), name, &metav1.GetOptions{})
+		stored, err := s.authorities.Get(requestctx.WithServerUser(ctx), name, &metav1.GetOptions{})
 		if authority, ok := stored.(*pkiv1alpha1.CertificateAuthority); ok && err == nil {
 			return authority.Status, nil
 		}

@@ -180,9 +180,9 @@ func TestEtcdStandInImportsNoKubernetes(t *testing.T) {
 
 func TestCheckImport(t *testing.T) {
 	t.Parallel()
-	const onlyAdapters = "which only pkg/apis/podtemplate and pkg/authz/rbac and internal/kube/bootstraptoken and " +
-		"internal/standaloneapis/apis/admissionregistration and internal/envtest/kubekinds and internal/envtest/kubekinds/simulation " +
-		"and internal/kube/kubevalidation may import"
+	const onlyAdapters = "which only pkg/apis/podtemplate and internal/authz/rbac and internal/authn/bootstraptoken and " +
+		"internal/standalone/apis/admissionregistration and internal/envtest/kubekinds and internal/envtest/kubekinds/simulation " +
+		"and internal/standalone/apis/validation may import"
 	tests := map[string]struct {
 		from, to, want string
 	}{
@@ -197,16 +197,16 @@ func TestCheckImport(t *testing.T) {
 			"pkg/apis/core imports pkg/registry/table, but pkg/registry is not below pkg/apis in " + layersPage,
 		},
 		"up to the server": {
-			"pkg/controllers/namespace", "pkg/server/options",
-			"pkg/controllers/namespace imports pkg/server/options, but pkg/server is not below pkg/controllers in " + layersPage,
+			"internal/controllers/namespace", "pkg/server/options",
+			"internal/controllers/namespace imports pkg/server/options, but pkg/server is not below internal/controllers in " + layersPage,
 		},
 		"within a layer": {
 			"pkg/registry/core/namespace", "pkg/admission/lifecycle",
 			"pkg/registry/core/namespace imports pkg/admission/lifecycle, but pkg/admission is not below pkg/registry in " + layersPage,
 		},
 		"up from a nested component": {
-			"internal/pki/certid", "internal/pki/revocation",
-			"internal/pki/certid imports internal/pki/revocation, but internal/pki is not below internal/pki/certid in " + layersPage,
+			"internal/certs", "internal/pki/revocation",
+			"internal/certs imports internal/pki/revocation, but internal/pki is not below internal/certs in " + layersPage,
 		},
 		"test support": {
 			"cmd/pinnace", "internal/testing/gen",
@@ -225,8 +225,8 @@ func TestCheckImport(t *testing.T) {
 			"internal/apiserver/endpoints imports pkg/apis/pki/v1alpha1, " + useTraits,
 		},
 		"a client in infrastructure": {
-			"pkg/etcd", "!k8s.io/client-go/kubernetes",
-			"pkg/etcd imports k8s.io/client-go/kubernetes, but must not use a Kubernetes client",
+			"internal/etcd", "!k8s.io/client-go/kubernetes",
+			"internal/etcd imports k8s.io/client-go/kubernetes, but must not use a Kubernetes client",
 		},
 		"k8s.io/kubernetes in an adapter": {"pkg/apis/podtemplate", "!k8s.io/kubernetes/pkg/apis/core", ""},
 		"k8s.io/kubernetes elsewhere": {
@@ -257,9 +257,9 @@ func TestCheckImport(t *testing.T) {
 
 func TestComponent(t *testing.T) {
 	t.Parallel()
-	rows := layers{"pkg/server": 0, "pkg/server/listcache": 1}
+	rows := layers{"pkg/server": 0, "internal/apiserver/listcache": 1}
 	for path, want := range map[string]string{
-		"pkg/server/options": "pkg/server", "pkg/server/listcache": "pkg/server/listcache", "pkg/serverless": "", "pkg": "",
+		"pkg/server/options": "pkg/server", "internal/apiserver/listcache": "internal/apiserver/listcache", "pkg/serverless": "", "pkg": "",
 	} {
 		if got := rows.component(path); got != want {
 			t.Errorf("%s: got %q, want %q", path, got, want)
@@ -272,7 +272,7 @@ func TestCheckName(t *testing.T) {
 	t.Parallel()
 	for path, good := range map[string]bool{
 		"pkg/registry/table": true, "pkg/utility": true, "pkg/util": false, "pkg/util/sets": false,
-		"pkg/pki/helpers": false, "cmd/common": false, "internal/testutil": false,
+		"internal/pki/servercerts/helpers": false, "cmd/common": false, "internal/testutil": false,
 	} {
 		if got := checkName(modulePath+"/"+path) == ""; got != good {
 			t.Errorf("%s: good %t, want %t", path, got, good)

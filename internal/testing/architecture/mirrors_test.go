@@ -50,14 +50,14 @@ var mirrors = []mirror{{
 	},
 }, {
 	ours:  "internal/apiserver/endpoints/shortnames.go",
-	check: "resourceStorage, and endpoint in pkg/authz/rbac, include each new optional interface that our storage has",
+	check: "resourceStorage, and endpoint in internal/authz/rbac, include each new optional interface that our storage has",
 	upstream: []declaration{
 		{apiserver + "endpoints", "*", `[sS]torage\.\([\w.]+\)`, "e2df04b5"},
 		{apiserver + "endpoints/handlers", "*", `\.\(rest\.\w+\)`, "9d04995a"},
 		{apiserver + "server", "*", `\.\(rest\.\w+\)`, "609aa3e7"},
 	},
 }, {
-	ours:  "pkg/authz/rbac/guard.go",
+	ours:  "internal/authz/rbac/guard.go",
 	check: "the escalation checks are the same as upstream's",
 	upstream: []declaration{
 		{kube + "registry/rbac/role/policybased", "*", "", "2b851175"},
@@ -66,7 +66,7 @@ var mirrors = []mirror{{
 		{kube + "registry/rbac/clusterrolebinding/policybased", "*", "", "a487dbdf"},
 	},
 }, {
-	ours:  "pkg/etcd/smallpages.go",
+	ours:  "internal/etcd/smallpages.go",
 	check: "the consistency check reads etcd in pages through the delegator's storage, and follows continue tokens",
 	upstream: []declaration{
 		{apiserver + "storage/cacher", "NewCacheDelegator", "", "1f142249"},
@@ -85,13 +85,13 @@ var mirrors = []mirror{{
 		{apiserver + "storage/cacher", "*Delegator.*", `\b[cd]\.storage\.\w+`, "39a13766"},
 	},
 }, {
-	ours:  "pkg/etcd/storage.go",
+	ours:  "internal/etcd/storage.go",
 	check: "newStore builds the same store as upstream",
 	upstream: []declaration{
 		{apiserver + "storage/storagebackend/factory", "newETCD3Storage", "", "add120b2"},
 	},
 }, {
-	ours:  "pkg/etcd/cacher.go",
+	ours:  "internal/etcd/cacher.go",
 	check: "withCacher builds the same watch cache as upstream",
 	upstream: []declaration{
 		{apiserver + "registry/generic/registry", "StorageWithCacher", "", "55544146"},
@@ -133,7 +133,7 @@ var mirrors = []mirror{{
 		{apiserver + "server/options", "Audit*Options.wrapBackend", "", "697ead82"},
 	},
 }, {
-	ours:  "pkg/authn/certificates.go",
+	ours:  "internal/authn/certificates.go",
 	check: "a cached result skips no check that upstream makes for each request",
 	upstream: []declaration{
 		{apiserver + "authentication/request/x509", "*.AuthenticateRequest", "", "4a4dcda7"},

@@ -72,13 +72,13 @@ func (l layers) checkImport(from, to string) string {
 	}
 	// k8s.io/kubernetes is not a supported library, and each import links a part of kube-apiserver.
 	adapters := []string{
-		"pkg/apis/podtemplate", "pkg/authz/rbac", "internal/kube/bootstraptoken", "internal/standaloneapis/apis/admissionregistration",
-		"internal/envtest/kubekinds", "internal/envtest/kubekinds/simulation", "internal/kube/kubevalidation",
+		"pkg/apis/podtemplate", "internal/authz/rbac", "internal/authn/bootstraptoken", "internal/standalone/apis/admissionregistration",
+		"internal/envtest/kubekinds", "internal/envtest/kubekinds/simulation", "internal/standalone/apis/validation",
 	}
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))
 	}
-	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "pkg/pki") || isWithin(source, "pkg/etcd")) {
+	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "internal/pki/servercerts") || isWithin(source, "internal/etcd")) {
 		return fmt.Sprintf("%s imports %s, but must not use a Kubernetes client", source, to)
 	}
 	if isGeneric(source) && hasKinds(to) {
@@ -96,7 +96,7 @@ func (l layers) checkImport(from, to string) string {
 		return fmt.Sprintf("%s imports %s, which custom servers and users of pkg/envtest must not link", source, target)
 	case upper == lower, upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
 		return ""
-	case upper == "pkg/admission" && lower == "pkg/authz": // Allowed, because admission plugins authorize the use of signers.
+	case upper == "pkg/admission" && lower == "internal/authz": // Allowed, because admission plugins authorize the use of signers.
 		return ""
 	case l[upper] >= l[lower]:
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
@@ -108,7 +108,7 @@ func (l layers) checkImport(from, to string) string {
 func isGeneric(path string) bool {
 	return slices.ContainsFunc([]string{
 		"internal/apiserver/storage", "internal/apiserver/endpoints", "internal/etcd", "internal/kube/storagetraits",
-		"pkg/etcd", "pkg/server/listcache", "pkg/server/sharedwatch",
+		"internal/etcd", "internal/apiserver/listcache", "internal/apiserver/sharedwatch",
 	}, func(dir string) bool { return isWithin(path, dir) })
 }
 
@@ -119,7 +119,7 @@ func hasKinds(path string) bool {
 		return false
 	}
 	return slices.ContainsFunc([]string{
-		"pkg/apis", "internal/standaloneapis", "k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis",
+		"pkg/apis", "internal/standalone", "k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis",
 	}, func(dir string) bool { return isWithin(path, dir) })
 }
 

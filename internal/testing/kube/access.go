@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 // User returns a client configuration with a client certificate for the given user and groups.
@@ -94,8 +94,8 @@ func (c *Cluster) admin() (kubernetes.Interface, error) {
 }
 
 // FrontProxyCA returns the CA that extension API servers trust for front-proxy client certificates.
-func (c *Cluster) FrontProxyCA() pki.KeyPair { return c.proxy.ca }
+func (c *Cluster) FrontProxyCA() servercerts.KeyPair { return c.proxy.ca }
 
 // FrontProxyClient returns the client certificate that kube-apiserver presents to extension API servers. Its holder can
 // assert any identity.
-func (c *Cluster) FrontProxyClient() pki.KeyPair { return c.proxy.client }
+func (c *Cluster) FrontProxyClient() servercerts.KeyPair { return c.proxy.client }

@@ -24,7 +24,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 const (
@@ -92,7 +92,7 @@ type Cluster struct {
 	EtcdServers string
 
 	temporary  bool
-	bundle     *pki.Bundle
+	bundle     *servercerts.Bundle
 	proxy      frontProxy
 	kubeconfig string
 	port       string
@@ -135,7 +135,7 @@ func (c *Cluster) Start(ctx context.Context) (err error) {
 		}
 		c.temporary = true
 	}
-	if c.bundle, err = pki.Ensure(pki.Config{Dir: filepath.Join(c.Dir, "pki")}); err != nil {
+	if c.bundle, err = servercerts.Ensure(servercerts.Config{Dir: filepath.Join(c.Dir, "pki")}); err != nil {
 		return err
 	}
 	if err := c.provideEtcd(ctx); err != nil {

@@ -16,7 +16,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 // frontProxyName is the only client certificate common name that extension API servers accept as the front proxy.
@@ -24,7 +24,7 @@ const frontProxyName = "front-proxy-client"
 
 // frontProxy holds the credentials with which kube-apiserver authenticates to extension API servers.
 type frontProxy struct {
-	ca, client                  pki.KeyPair
+	ca, client                  servercerts.KeyPair
 	caFile, certFile, clientKey string
 }
 
@@ -33,7 +33,7 @@ type frontProxy struct {
 func makeFrontProxy(dir string) (out frontProxy, err error) {
 	// With the client CA's name, kube-apiserver would check each client's signature against both CAs, which distorts benchmarks.
 	now := time.Now()
-	out.ca, err = pki.NewCA(pki.CertificateConfig{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(10, 0, 0)})
+	out.ca, err = servercerts.NewCA(servercerts.CertificateConfig{Name: "front-proxy-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(10, 0, 0)})
 	if err != nil {
 		return out, err
 	}

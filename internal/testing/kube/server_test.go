@@ -31,8 +31,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // The subtests share one cluster. The last one restarts kube-apiserver.
@@ -54,7 +54,7 @@ func TestServers(t *testing.T) {
 }
 
 func reachesExtension(t *testing.T, cluster *Cluster, client kubernetes.Interface) {
-	identity, err := pki.Ensure(pki.Config{Dir: t.TempDir(), Names: []string{"echo.elsewhere.svc"}})
+	identity, err := servercerts.Ensure(servercerts.Config{Dir: t.TempDir(), Names: []string{"echo.elsewhere.svc"}})
 	require.NoError(t, err)
 	serving, err := tls.X509KeyPair(identity.Serving.CertPEM, identity.Serving.KeyPEM)
 	require.NoError(t, err)

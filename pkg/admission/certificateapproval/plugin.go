@@ -11,8 +11,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/pkg/admission/internal/signerauth"
-	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
 // PluginName is the plugin's name in flags.

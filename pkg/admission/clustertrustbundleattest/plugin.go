@@ -12,8 +12,8 @@ import (
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apiserver/pkg/admission"
 
+	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/pkg/admission/internal/signerauth"
-	"github.com/pinnace-io/pinnace/pkg/authz"
 )
 
 // PluginName is the plugin's name in flags.

@@ -11,7 +11,7 @@ import (
 	"k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/metrics"
 
-	"github.com/pinnace-io/pinnace/pkg/version"
+	"github.com/pinnace-io/pinnace/internal/version"
 )
 
 // globalMetrics returns the process-wide metrics recorder. The first call registers its metrics with the /metrics registry.

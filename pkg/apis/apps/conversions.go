@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // RegisterConversions registers the legacy extensions/v1beta1 DaemonSet, and the internal version of extensions that
@@ -21,7 +21,7 @@ import (
 func RegisterConversions(scheme *runtime.Scheme, _ schema.GroupVersion) error {
 	old := extensionsv1beta1.SchemeGroupVersion
 	scheme.AddKnownTypes(schema.GroupVersion{Group: old.Group, Version: runtime.APIVersionInternal}, &appsv1.DaemonSet{})
-	if err := oldversion.Register(scheme, old, fromExtensions); err != nil {
+	if err := builtin.RegisterOldVersion(scheme, old, fromExtensions); err != nil {
 		return fmt.Errorf("DaemonSet of %s: %w", old, err)
 	}
 	return nil

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
@@ -26,7 +26,7 @@ import (
 //
 // It matches pkg/apis/apps/v1/zz_generated.validations.go in k8s.io/kubernetes.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclarativeValidation[appsv1.ControllerRevision](scheme)
+	builtin.RegisterDeclarativeValidation[appsv1.ControllerRevision](scheme)
 	scheme.AddValidationFunc(&appsv1.DaemonSet{}, func(ctx context.Context, op operation.Operation, obj, old any) field.ErrorList {
 		switch op.Request.SubresourcePath() {
 		case "/", "/status":

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
@@ -32,7 +32,7 @@ func ValidateDaemonSetName(name string, prefix bool) []string {
 // ValidateDaemonSet validates a new DaemonSet.
 func ValidateDaemonSet(ds *appsv1.DaemonSet) field.ErrorList {
 	template := podtemplate.Of(&ds.Spec.Template)
-	errs := objectmeta.Validate(internalMetadata(ds), true, ValidateDaemonSetName, field.NewPath("metadata"))
+	errs := builtin.ValidateMetadata(internalMetadata(ds), true, ValidateDaemonSetName, field.NewPath("metadata"))
 	return append(errs, validateDaemonSetSpec(ds, template, template.Options(nil))...)
 }
 
@@ -45,7 +45,7 @@ func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 		options.AllowInvalidLabelValueInSelector = true
 	}
 
-	errs := objectmeta.ValidateUpdate(internalMetadata(ds), internalMetadata(old), field.NewPath("metadata"))
+	errs := builtin.ValidateMetadataUpdate(internalMetadata(ds), internalMetadata(old), field.NewPath("metadata"))
 	errs = append(errs, validateDaemonSetSpecChange(ds, old)...)
 	return append(errs, validateDaemonSetSpec(ds, template, options)...)
 }
@@ -207,7 +207,7 @@ func magnitude(value intstr.IntOrString) int {
 // negative, but not the conditions.
 func ValidateDaemonSetStatusUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 	path := field.NewPath("status")
-	errs := objectmeta.ValidateUpdate(internalMetadata(ds), internalMetadata(old), field.NewPath("metadata"))
+	errs := builtin.ValidateMetadataUpdate(internalMetadata(ds), internalMetadata(old), field.NewPath("metadata"))
 	errs = append(errs, validateDaemonSetStatus(&ds.Status, path)...)
 	return append(errs, validateCollisionCount(ds.Status.CollisionCount, old.Status.CollisionCount, path.Child("collisionCount"))...)
 }

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // ValidateControllerRevisionName validates a ControllerRevision's name or, if prefix is true, its generateName.
@@ -29,13 +29,13 @@ func ValidateControllerRevision(revision *appsv1.ControllerRevision) field.Error
 // ValidateControllerRevisionUpdate validates an update. The revision number can change. The data is immutable and is
 // not validated again.
 func ValidateControllerRevisionUpdate(revision, old *appsv1.ControllerRevision) field.ErrorList {
-	errs := objectmeta.ValidateUpdate(&revision.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
+	errs := builtin.ValidateMetadataUpdate(&revision.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))
 	errs = append(errs, validateControllerRevision(revision)...)
 	return append(errs, apimachineryvalidation.ValidateImmutableField(revision.Data, old.Data, field.NewPath("data"))...)
 }
 
 func validateControllerRevision(revision *appsv1.ControllerRevision) field.ErrorList {
-	errs := objectmeta.Validate(&revision.ObjectMeta, true, ValidateControllerRevisionName, field.NewPath("metadata"))
+	errs := builtin.ValidateMetadata(&revision.ObjectMeta, true, ValidateControllerRevisionName, field.NewPath("metadata"))
 	return append(errs, notNegative(revision.Revision, field.NewPath("revision"))...)
 }
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // RegisterConversions registers the alpha and beta review types, so that request bodies in those versions decode as they do in
@@ -20,8 +20,8 @@ import (
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	alpha, beta := schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}, schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	return errors.Join(
-		oldversion.Register(scheme, beta, func(*authenticationv1beta1.TokenReview, *authenticationv1.TokenReview) {}),
-		oldversion.Register(scheme, beta, func(*authenticationv1beta1.SelfSubjectReview, *authenticationv1.SelfSubjectReview) {}),
-		oldversion.Register(scheme, alpha, func(*authenticationv1alpha1.SelfSubjectReview, *authenticationv1.SelfSubjectReview) {}),
+		builtin.RegisterOldVersion(scheme, beta, func(*authenticationv1beta1.TokenReview, *authenticationv1.TokenReview) {}),
+		builtin.RegisterOldVersion(scheme, beta, func(*authenticationv1beta1.SelfSubjectReview, *authenticationv1.SelfSubjectReview) {}),
+		builtin.RegisterOldVersion(scheme, alpha, func(*authenticationv1alpha1.SelfSubjectReview, *authenticationv1.SelfSubjectReview) {}),
 	)
 }

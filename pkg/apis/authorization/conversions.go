@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // RegisterConversions registers the v1beta1 review types, so that request bodies in that version decode as they do in
@@ -19,9 +19,9 @@ import (
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
 	return errors.Join(
-		oldversion.Register(scheme, old, func(*authorizationv1beta1.SubjectAccessReview, *authorizationv1.SubjectAccessReview) {}),
-		oldversion.Register(scheme, old, func(*authorizationv1beta1.SelfSubjectAccessReview, *authorizationv1.SelfSubjectAccessReview) {}),
-		oldversion.Register(scheme, old, func(*authorizationv1beta1.LocalSubjectAccessReview, *authorizationv1.LocalSubjectAccessReview) {}),
-		oldversion.Register(scheme, old, func(*authorizationv1beta1.SelfSubjectRulesReview, *authorizationv1.SelfSubjectRulesReview) {}),
+		builtin.RegisterOldVersion(scheme, old, func(*authorizationv1beta1.SubjectAccessReview, *authorizationv1.SubjectAccessReview) {}),
+		builtin.RegisterOldVersion(scheme, old, func(*authorizationv1beta1.SelfSubjectAccessReview, *authorizationv1.SelfSubjectAccessReview) {}),
+		builtin.RegisterOldVersion(scheme, old, func(*authorizationv1beta1.LocalSubjectAccessReview, *authorizationv1.LocalSubjectAccessReview) {}),
+		builtin.RegisterOldVersion(scheme, old, func(*authorizationv1beta1.SelfSubjectRulesReview, *authorizationv1.SelfSubjectRulesReview) {}),
 	)
 }

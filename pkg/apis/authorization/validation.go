@@ -8,28 +8,28 @@ import (
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/validation"
 )
 
 // ValidateSubjectAccessReview validates a SubjectAccessReview.
 func ValidateSubjectAccessReview(review *authorizationv1.SubjectAccessReview) field.ErrorList {
 	bounded := *review
 	bounded.Spec.ResourceAttributes = boundErrors(review.Spec.ResourceAttributes)
-	return kubevalidation.SubjectAccessReview.Create(&bounded)
+	return validation.SubjectAccessReview.Create(&bounded)
 }
 
 // ValidateSelfSubjectAccessReview validates a SelfSubjectAccessReview.
 func ValidateSelfSubjectAccessReview(review *authorizationv1.SelfSubjectAccessReview) field.ErrorList {
 	bounded := *review
 	bounded.Spec.ResourceAttributes = boundErrors(review.Spec.ResourceAttributes)
-	return kubevalidation.SelfSubjectAccessReview.Create(&bounded)
+	return validation.SelfSubjectAccessReview.Create(&bounded)
 }
 
 // ValidateLocalSubjectAccessReview validates a LocalSubjectAccessReview.
 func ValidateLocalSubjectAccessReview(review *authorizationv1.LocalSubjectAccessReview) field.ErrorList {
 	bounded := *review
 	bounded.Spec.ResourceAttributes = boundErrors(review.Spec.ResourceAttributes)
-	return kubevalidation.LocalSubjectAccessReview.Create(&bounded)
+	return validation.LocalSubjectAccessReview.Create(&bounded)
 }
 
 // maxErrors is the most errors that a response includes.

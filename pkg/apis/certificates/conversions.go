@@ -15,13 +15,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // RegisterConversions registers the v1beta1 types and their conversions in the API group of gv.
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1beta1"}
-	if err := oldversion.Register(scheme, old, fromV1beta1); err != nil {
+	if err := builtin.RegisterOldVersion(scheme, old, fromV1beta1); err != nil {
 		return fmt.Errorf("CertificateSigningRequest of %s: %w", old, err)
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/pinnace-io/pinnace/internal/pki/csrsignature"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // requestBlockType is the PEM label from RFC 7468, section 7. Like upstream, Pinnace rejects the legacy "NEW
@@ -61,7 +61,7 @@ func (v Validation) checkRequest(data []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := csrsignature.Check(request); err != nil {
+	if err := certs.CheckCSRSignature(request); err != nil {
 		return err
 	}
 	if v.verifiedHashes != nil {

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // The rules and messages in this file match pkg/apis/certificates/validation of k8s.io/kubernetes.
@@ -37,7 +37,7 @@ func ValidateClusterTrustBundleUpdate(bundle, old *certificatesv1.ClusterTrustBu
 	if bundle.Spec.TrustBundle != old.Spec.TrustBundle {
 		errs = append(errs, validateTrustAnchors(bundle.Spec.TrustBundle)...)
 	}
-	errs = append(errs, objectmeta.ValidateUpdate(&bundle.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
+	errs = append(errs, builtin.ValidateMetadataUpdate(&bundle.ObjectMeta, &old.ObjectMeta, field.NewPath("metadata"))...)
 	changed := validation.ValidateImmutableField(bundle.Spec.SignerName, old.Spec.SignerName, field.NewPath("spec", "signerName"))
 	return append(errs, changed.WithOrigin("immutable").MarkAlpha().MarkCoveredByDeclarative()...)
 }
@@ -46,9 +46,9 @@ func ValidateClusterTrustBundleUpdate(bundle, old *certificatesv1.ClusterTrustBu
 func validateBundleIdentity(bundle *certificatesv1.ClusterTrustBundle) field.ErrorList {
 	signer := bundle.Spec.SignerName
 	if signer == "" {
-		return objectmeta.Validate(&bundle.ObjectMeta, false, nameWithoutSigner, field.NewPath("metadata"))
+		return builtin.ValidateMetadata(&bundle.ObjectMeta, false, nameWithoutSigner, field.NewPath("metadata"))
 	}
-	errs := objectmeta.Validate(&bundle.ObjectMeta, false, nameForSigner(signer), field.NewPath("metadata"))
+	errs := builtin.ValidateMetadata(&bundle.ObjectMeta, false, nameForSigner(signer), field.NewPath("metadata"))
 	return append(errs, ValidateSignerName(signer, field.NewPath("spec", "signerName"))...)
 }
 

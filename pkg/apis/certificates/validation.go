@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/lru"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // minExpirationSeconds is the minimum of spec.expirationSeconds (KEP-2784).
@@ -63,7 +63,7 @@ type permissions struct {
 func validate(csr *certificatesv1.CertificateSigningRequest, tolerated tolerances, checkRequest func([]byte) error) field.ErrorList {
 	spec, status := field.NewPath("spec"), field.NewPath("status")
 
-	errs := objectmeta.Validate(&csr.ObjectMeta, false, anyName, field.NewPath("metadata"))
+	errs := builtin.ValidateMetadata(&csr.ObjectMeta, false, anyName, field.NewPath("metadata"))
 	if err := checkRequest(csr.Spec.Request); err != nil {
 		errs = append(errs, field.Invalid(spec.Child("request"), csr.Spec.Request, err.Error()))
 	}
@@ -102,7 +102,7 @@ func (v Validation) validateUpdate(newCSR, oldCSR *certificatesv1.CertificateSig
 		errs = append(errs, validateApprovalChange(newConditions, oldConditions, status.Child("conditions"))...)
 	}
 	errs = append(errs, validateCertificateChange(newCSR, oldCSR, permitted, status.Child("certificate"))...)
-	return append(errs, objectmeta.ValidateUpdate(&newCSR.ObjectMeta, &oldCSR.ObjectMeta, field.NewPath("metadata"))...)
+	return append(errs, builtin.ValidateMetadataUpdate(&newCSR.ObjectMeta, &oldCSR.ObjectMeta, field.NewPath("metadata"))...)
 }
 
 func validateCertificateChange(newCSR, oldCSR *certificatesv1.CertificateSigningRequest, permitted permissions, path *field.Path) field.ErrorList {

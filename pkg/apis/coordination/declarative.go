@@ -7,11 +7,11 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // RegisterValidations registers the group's declarative validation, which covers only metadata.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclarativeValidation[coordinationv1.Lease](scheme)
+	builtin.RegisterDeclarativeValidation[coordinationv1.Lease](scheme)
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // Lease is a lock that one process holds at a time and renews periodically. Another process can acquire it after it
@@ -21,7 +21,7 @@ type Lease = coordinationv1.Lease
 
 var _ = storagetraits.Declare[*Lease](storagetraits.Traits{
 	Essential:   storagetraits.ByServer,
-	Maintenance: func(w storagetraits.Write) bool { return heapsize.Of(w.Object) <= maxLeaseBytes },
+	Maintenance: func(w storagetraits.Write) bool { return memory.SizeOf(w.Object) <= maxLeaseBytes },
 })
 
 // maxLeaseBytes is the maximum size of a Lease that gets maintenance priority. Leader election needs much less.

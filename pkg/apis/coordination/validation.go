@@ -7,15 +7,15 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/validation"
 )
 
 // ValidateLease validates a new Lease.
 func ValidateLease(lease *coordinationv1.Lease) field.ErrorList {
-	return kubevalidation.Lease.Create(lease)
+	return validation.Lease.Create(lease)
 }
 
 // ValidateLeaseUpdate validates an update of a Lease.
 func ValidateLeaseUpdate(lease, old *coordinationv1.Lease) field.ErrorList {
-	return kubevalidation.Lease.Update(lease, old)
+	return validation.Lease.Update(lease, old)
 }

@@ -12,17 +12,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/kube/kubevalidation"
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/validation"
 )
 
 // RegisterValidations registers the group's declarative validation.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclarativeValidation[corev1.Namespace](scheme, "/finalize", "/status")
-	objectmeta.RegisterDeclarativeValidation[corev1.Event](scheme)
-	objectmeta.RegisterDeclarativeValidation[corev1.ConfigMap](scheme)
+	builtin.RegisterDeclarativeValidation[corev1.Namespace](scheme, "/finalize", "/status")
+	builtin.RegisterDeclarativeValidation[corev1.Event](scheme)
+	builtin.RegisterDeclarativeValidation[corev1.ConfigMap](scheme)
 	secret := func(ctx context.Context, op operation.Operation, obj, old any) field.ErrorList {
-		return kubevalidation.DeclarativeSecret(ctx, op, nil, obj.(*corev1.Secret), safe.Cast[*corev1.Secret](old))
+		return validation.DeclarativeSecret(ctx, op, nil, obj.(*corev1.Secret), safe.Cast[*corev1.Secret](old))
 	}
 	scheme.AddValidationFunc(&corev1.Secret{}, secret)
 	return nil

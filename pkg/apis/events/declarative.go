@@ -7,11 +7,11 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/objectmeta"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // RegisterValidations registers the group's declarative validation, which covers only metadata.
 func RegisterValidations(scheme *runtime.Scheme) error {
-	objectmeta.RegisterDeclarativeValidation[eventsv1.Event](scheme)
+	builtin.RegisterDeclarativeValidation[eventsv1.Event](scheme)
 	return nil
 }

@@ -5,7 +5,7 @@ package pki
 
 import (
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -114,7 +114,7 @@ func onlyDeactivates(w storagetraits.Write) bool {
 	const maxGrowth = 4 << 10
 	account := w.Object.(*ACMEAccount)
 	old, isUpdate := w.Old.(*ACMEAccount)
-	return isUpdate && account.Spec.Deactivated && !old.Spec.Deactivated && heapsize.Of(account) <= heapsize.Of(old)+maxGrowth
+	return isUpdate && account.Spec.Deactivated && !old.Spec.Deactivated && memory.SizeOf(account) <= memory.SizeOf(old)+maxGrowth
 }
 
 // ACMEOrder is an account's request for one certificate.

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/oldversion"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 const allAuthenticated = "system:authenticated"
@@ -20,18 +20,18 @@ const allAuthenticated = "system:authenticated"
 func RegisterConversions(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	old := schema.GroupVersion{Group: gv.Group, Version: "v1alpha1"}
 	return errors.Join(
-		oldversion.Register(scheme, old, func(old *rbacv1alpha1.Role, role *rbacv1.Role) {
+		builtin.RegisterOldVersion(scheme, old, func(old *rbacv1alpha1.Role, role *rbacv1.Role) {
 			role.ObjectMeta, role.Rules = old.ObjectMeta, rulesFromV1alpha1(old.Rules)
 		}),
-		oldversion.Register(scheme, old, func(old *rbacv1alpha1.ClusterRole, role *rbacv1.ClusterRole) {
+		builtin.RegisterOldVersion(scheme, old, func(old *rbacv1alpha1.ClusterRole, role *rbacv1.ClusterRole) {
 			role.ObjectMeta, role.Rules = old.ObjectMeta, rulesFromV1alpha1(old.Rules)
 			role.AggregationRule = (*rbacv1.AggregationRule)(old.AggregationRule)
 		}),
-		oldversion.Register(scheme, old, func(old *rbacv1alpha1.RoleBinding, binding *rbacv1.RoleBinding) {
+		builtin.RegisterOldVersion(scheme, old, func(old *rbacv1alpha1.RoleBinding, binding *rbacv1.RoleBinding) {
 			binding.ObjectMeta, binding.Subjects, binding.RoleRef = old.ObjectMeta, subjectsFromV1alpha1(old.Subjects), rbacv1.RoleRef(old.RoleRef)
 			SetDefaults_RoleBinding(binding)
 		}),
-		oldversion.Register(scheme, old, func(old *rbacv1alpha1.ClusterRoleBinding, binding *rbacv1.ClusterRoleBinding) {
+		builtin.RegisterOldVersion(scheme, old, func(old *rbacv1alpha1.ClusterRoleBinding, binding *rbacv1.ClusterRoleBinding) {
 			binding.ObjectMeta, binding.Subjects, binding.RoleRef = old.ObjectMeta, subjectsFromV1alpha1(old.Subjects), rbacv1.RoleRef(old.RoleRef)
 			SetDefaults_ClusterRoleBinding(binding)
 		}),

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package rbac declares the resources of the rbac.authorization.k8s.io API group, with their defaults, validation and
-// table formatting of subjects. The authorizer is in pkg/authz/rbac.
+// table formatting of subjects. The authorizer is in internal/authz/rbac.
 //
 // Run "registry-gen --help" for the markers and the code that they generate.
 //

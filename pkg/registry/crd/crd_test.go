@@ -26,7 +26,7 @@ import (
 	registryrest "k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/registry"

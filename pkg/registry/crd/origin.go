@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
 )
 
 // origin is the document from which a Go object was decoded.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // ListWithOptions adapts a List method that takes the type of +pinnace:listOptions. The resource has the hub version.
@@ -18,7 +18,7 @@ func ListWithOptions[Item any, Options runtime.Object](
 	list func(context.Context, Query, Options) ([]Item, error),
 ) func(context.Context, Query) ([]Item, error) {
 	return func(ctx context.Context, q Query) ([]Item, error) {
-		sent, _ := registryctx.From[registryctx.ListOptions](ctx)
+		sent, _ := requestctx.From[requestctx.ListOptions](ctx)
 		options, ok := sent.Object.(Options)
 		if !ok { // a write, an action or a stream reads the object
 			options = newObject[Options]()

@@ -26,7 +26,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage/names"
 
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/testing/memstore"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
@@ -313,7 +313,7 @@ func TestListWithOptions(t *testing.T) {
 		func(_ context.Context, _ handlers.Query, o *corev1.PodLogOptions) ([]string, error) {
 			return []string{o.Container}, nil
 		})
-	sent := registryctx.With(t.Context(), registryctx.ListOptions{Object: &corev1.PodLogOptions{Container: "sent"}})
+	sent := requestctx.With(t.Context(), requestctx.ListOptions{Object: &corev1.PodLogOptions{Container: "sent"}})
 	for want, ctx := range map[string]context.Context{"default": t.Context(), "sent": sent} {
 		if got, err := list(ctx, handlers.Query{}); err != nil || got[0] != want {
 			t.Errorf("got %v, %v, want %s", got, err, want)

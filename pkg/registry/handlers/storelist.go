@@ -19,9 +19,9 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/warning"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
@@ -33,7 +33,7 @@ const scannedPages = 8
 func (a *adapter[Item, T]) GetList(ctx context.Context, key string, opts storage.ListOptions, list runtime.Object) error {
 	p, prefix := opts.Predicate, strings.TrimSuffix(key, "/")+"/"
 	l := storeList[Item, T]{adapter: a, query: a.query(key, p), selection: selectionOf(p), limit: p.Limit}
-	if view, ok := registryctx.From[*registryctx.ListView](ctx); ok {
+	if view, ok := requestctx.From[*requestctx.ListView](ctx); ok {
 		l.selection, l.limit, l.hides = view.Selection, view.Limit, true
 		view.Applied = true
 	}
@@ -78,7 +78,7 @@ func (a *adapter[Item, T]) GetList(ctx context.Context, key string, opts storage
 	return a.memory.ReserveResponse(ctx, list)
 }
 
-func selectionOf(p storage.SelectionPredicate) registryctx.Selection {
+func selectionOf(p storage.SelectionPredicate) requestctx.Selection {
 	return func(obj runtime.Object) (runtime.Object, bool, error) {
 		selected, err := p.Matches(obj)
 		return obj, selected, err
@@ -87,8 +87,8 @@ func selectionOf(p storage.SelectionPredicate) registryctx.Selection {
 
 // withCreationFilter applies the filter of ctx first, because a view can remove the creation time. It calls onHidden for each
 // object that the filter hides.
-func withCreationFilter(ctx context.Context, selection registryctx.Selection, onHidden func()) registryctx.Selection {
-	filter, found := registryctx.From[*registryctx.CreationFilter](ctx)
+func withCreationFilter(ctx context.Context, selection requestctx.Selection, onHidden func()) requestctx.Selection {
+	filter, found := requestctx.From[*requestctx.CreationFilter](ctx)
 	if !found {
 		return selection
 	}
@@ -111,7 +111,7 @@ func isDeleteCollection(ctx context.Context) bool {
 type storeList[Item any, T Pointer[Item]] struct {
 	*adapter[Item, T]
 	query     Query
-	selection registryctx.Selection
+	selection requestctx.Selection
 	limit     int64
 	// hides is true if the user must not learn of the objects that are not selected.
 	hides bool
@@ -129,7 +129,7 @@ func (l *storeList[Item, T]) readPage(ctx context.Context) (last Key, _ error) {
 		if err != nil {
 			return Key{}, err
 		}
-		scanned += heapsize.Of(obj)
+		scanned += memory.SizeOf(obj)
 		seen, selected, err := l.selection(obj)
 		if err != nil {
 			return Key{}, err
@@ -186,7 +186,7 @@ func (l *storeList[Item, T]) readAll(ctx context.Context) error {
 }
 
 func (l *storeList[Item, T]) add(ctx context.Context, obj runtime.Object) error {
-	size := heapsize.Of(obj)
+	size := memory.SizeOf(obj)
 	if err := l.memory.AdmitListItem(ctx, size); err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (l *storeList[Item, T]) reduce(keep func(runtime.Object) metav1.ObjectMeta)
 	l.bytes = 0
 	for i, obj := range l.items {
 		l.items[i] = l.withOnly(keep(obj))
-		l.bytes += heapsize.Of(l.items[i])
+		l.bytes += memory.SizeOf(l.items[i])
 	}
 }
 

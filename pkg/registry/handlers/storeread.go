@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // adopt returns a copy of an object from the store, with the defaults that a read from etcd would add.
@@ -37,7 +37,7 @@ func (a *adapter[Item, T]) checkAndCopy(obj T) (T, error) {
 	if err := a.checkVersion(obj); err != nil {
 		return nil, err
 	}
-	a.memory.ObserveStore(a.resource, heapsize.Of(obj))
+	a.memory.ObserveStore(a.resource, memory.SizeOf(obj))
 	obj = obj.DeepCopyObject().(T)
 	a.config.Scheme.Default(obj)
 	return obj, nil

@@ -9,7 +9,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 const (
@@ -51,7 +51,7 @@ func (a *adapter[Item, T]) scan(ctx context.Context, q Query, expected int, held
 			}
 			largest, total := int64(1), int64(0)
 			for _, stored := range b.objects {
-				size := heapsize.Of(stored)
+				size := memory.SizeOf(stored)
 				largest = max(largest, size)
 				total += size
 			}

@@ -19,9 +19,9 @@ import (
 	utilflowcontrol "k8s.io/apiserver/pkg/util/flowcontrol"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/pkg/registry/metadataview"
 )
 
@@ -45,7 +45,7 @@ func (a *adapter[Item, T]) Watch(ctx context.Context, key string, opts storage.L
 	}
 	w := &storeWatch[Item, T]{adapter: a, query: q, opts: opts, sent: q.Revision, result: make(chan watch.Event)}
 	var hasView bool
-	if w.selection, hasView = registryctx.From[registryctx.Selection](ctx); !hasView {
+	if w.selection, hasView = requestctx.From[requestctx.Selection](ctx); !hasView {
 		w.selection = selectionOf(opts.Predicate)
 	}
 	w.selection = withCreationFilter(ctx, w.selection, func() {})
@@ -60,7 +60,7 @@ type storeWatch[Item any, T Pointer[Item]] struct {
 	*adapter[Item, T]
 	query     Query
 	opts      storage.ListOptions
-	selection registryctx.Selection
+	selection requestctx.Selection
 	// sent is the revision of the last change, and bookmarked the time of the last bookmark.
 	sent       int64
 	bookmarked time.Time
@@ -77,7 +77,7 @@ func (w *storeWatch[Item, T]) ResultChan() <-chan watch.Event { return w.result 
 // Stop implements watch.Interface.
 func (w *storeWatch[Item, T]) Stop() { w.stop() }
 
-// AppliesSelection implements registryctx.SelectedWatch.
+// AppliesSelection implements requestctx.SelectedWatch.
 func (*storeWatch[Item, T]) AppliesSelection() {}
 
 func (w *storeWatch[Item, T]) run(ctx context.Context, initial bool) {
@@ -114,7 +114,7 @@ func (w *storeWatch[Item, T]) holdChange(ctx context.Context, change Change[Item
 	defer w.releaseStoreBytes()
 	for _, state := range []T{change.Old, change.New} {
 		if state != nil {
-			w.storeBytes += heapsize.Of(state)
+			w.storeBytes += memory.SizeOf(state)
 		}
 	}
 	return w.sendChange(ctx, change)
@@ -122,9 +122,9 @@ func (w *storeWatch[Item, T]) holdChange(ctx context.Context, change Change[Item
 
 // send reserves the memory for an event, and delivers it.
 func (w *storeWatch[Item, T]) send(ctx context.Context, eventType watch.EventType, obj runtime.Object) error {
-	size := heapsize.Of(obj)
+	size := memory.SizeOf(obj)
 	if metadataview.In(ctx) {
-		size = heapsize.Of(document.ObjectMeta(obj))
+		size = memory.SizeOf(document.ObjectMeta(obj))
 	}
 	if err := w.reserve(w.storeBytes + max(w.encodedBytes, encodedCopies*size)); err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // minPageSize keeps a small limit from causing many reads when most objects are hidden.
@@ -39,7 +39,7 @@ func (s visibleStorage[T]) selected(ctx context.Context, obj T, predicate storag
 	return seen, matches, err
 }
 
-func (s visibleStorage[T]) selection(ctx context.Context, predicate storage.SelectionPredicate) registryctx.Selection {
+func (s visibleStorage[T]) selection(ctx context.Context, predicate storage.SelectionPredicate) requestctx.Selection {
 	return func(obj runtime.Object) (runtime.Object, bool, error) { return s.selected(ctx, obj.(T), predicate) }
 }
 
@@ -53,8 +53,8 @@ func (s visibleStorage[T]) GetList(ctx context.Context, key string, opts storage
 	if limit := opts.Predicate.Limit; limit > 0 {
 		all.Predicate.Limit = max(limit, limit+1, minPageSize) // limit+1 can overflow
 	}
-	offer := &registryctx.ListView{Selection: s.selection(ctx, opts.Predicate), Limit: opts.Predicate.Limit}
-	if err := s.Interface.GetList(registryctx.With(ctx, offer), key, all, list); err != nil || offer.Applied {
+	offer := &requestctx.ListView{Selection: s.selection(ctx, opts.Predicate), Limit: opts.Predicate.Limit}
+	if err := s.Interface.GetList(requestctx.With(ctx, offer), key, all, list); err != nil || offer.Applied {
 		return err
 	}
 	items, more, err := s.readSelected(ctx, key, opts.Predicate, all, list)

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	smdschema "sigs.k8s.io/structured-merge-diff/v6/schema"
 
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // shape is the schema of a value in a JSON tree. The zero value is an unknown schema.
@@ -20,7 +20,7 @@ type shape struct {
 
 // shape returns the schema of the hub type, as server-side apply uses it.
 func (v View[T]) shape(ctx context.Context) shape {
-	schemas, ok := registryctx.From[registryctx.Schemas](ctx)
+	schemas, ok := requestctx.From[requestctx.Schemas](ctx)
 	if !ok {
 		return shape{}
 	}

@@ -21,8 +21,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
@@ -117,7 +117,7 @@ func seesEverything(ctx context.Context) bool {
 	}
 	switch u.GetName() {
 	case user.APIServerUser:
-		return serveruser.Is(u)
+		return requestctx.IsServerUser(u)
 	case user.KubeControllerManager,
 		"system:serviceaccount:kube-system:generic-garbage-collector",
 		"system:serviceaccount:kube-system:namespace-controller",

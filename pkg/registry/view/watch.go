@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
 
@@ -28,8 +28,8 @@ func (s visibleStorage[T]) Watch(ctx context.Context, key string, opts storage.L
 	}
 	// An author's store has both states of each change, but cannot read the revision that previous needs.
 	selection := s.selection(ctx, opts.Predicate)
-	incoming, err := s.Interface.Watch(registryctx.With(ctx, selection), key, withoutSelectors(opts))
-	if _, selected := incoming.(registryctx.SelectedWatch); selected || err != nil {
+	incoming, err := s.Interface.Watch(requestctx.With(ctx, selection), key, withoutSelectors(opts))
+	if _, selected := incoming.(requestctx.SelectedWatch); selected || err != nil {
 		return incoming, err
 	}
 	running, stop := context.WithCancel(ctx)

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 
+	"github.com/pinnace-io/pinnace/internal/authn"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/pkg/authn"
 )
 
 // DefaultAudience is the default token audience. It is the value that most clusters use.

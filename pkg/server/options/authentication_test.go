@@ -11,13 +11,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func TestValidateAuthentication(t *testing.T) {
 	dir := t.TempDir()
-	bundle, err := pki.Ensure(pki.Config{Dir: filepath.Join(dir, "pki")})
+	bundle, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(dir, "pki")})
 	require.NoError(t, err)
 	for name, content := range map[string]string{
 		"tokens": "sesame,ann,1\n", "half": "sesame,ann\n", "text": "hello",

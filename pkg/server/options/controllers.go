@@ -9,26 +9,26 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
-	"github.com/pinnace-io/pinnace/pkg/controllers/garbagecollection"
-	"github.com/pinnace-io/pinnace/pkg/controllers/namespace"
-	"github.com/pinnace-io/pinnace/pkg/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/internal/controllers/garbagecollection"
+	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
+	"github.com/pinnace-io/pinnace/internal/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
 )
 
 const allControllers = "*"
 
 func knownControllers() []string {
 	return []string{
-		certificateapproval.Name, certificatecleaning.Name, certificatesigning.Name, roleaggregation.Name, garbagecollection.Name, namespace.Name,
+		approver.Name, cleaner.Name, signer.Name, roleaggregation.Name, garbagecollection.Name, namespace.Name,
 	}
 }
 
 // canonicalName resolves the legacy controller aliases that kube-controller-manager also accepts.
 func canonicalName(name string) string {
 	old := map[string]string{
-		"csrapproving": certificateapproval.Name, "csrcleaner": certificatecleaning.Name, "csrsigning": certificatesigning.Name,
+		"csrapproving": approver.Name, "csrcleaner": cleaner.Name, "csrsigning": signer.Name,
 		"clusterrole-aggregation": roleaggregation.Name, "garbagecollector": garbagecollection.Name, "namespace": namespace.Name,
 	}
 	if full, found := old[name]; found {
@@ -64,7 +64,7 @@ func validateControllers(o *Options) []error {
 	}
 	hostsAggregated := o.testKinds != nil && o.testKinds.Aggregated() != nil // that server has its own controllers
 	if o.Cluster == nil && o.SignersConfigFile != "" && !hostsAggregated &&
-		!o.RunsController(certificateapproval.Name) && !o.RunsController(certificatesigning.Name) && !o.RunsController(certificatecleaning.Name) {
+		!o.RunsController(approver.Name) && !o.RunsController(signer.Name) && !o.RunsController(cleaner.Name) {
 		errs = append(errs, errors.New("--signers-config has no effect because --controllers disables all CSR controllers"))
 	}
 	known := o.extension.controllerNames()

@@ -17,11 +17,11 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
@@ -175,7 +175,7 @@ func (e Extension) validate() error {
 
 // omitsController reports whether a built-in controller is unavailable because OmitBuiltinAPIs removes its API group.
 func (e Extension) omitsController(name string) bool {
-	return e.OmitBuiltinAPIs && (name == certificateapproval.Name || name == certificatecleaning.Name || name == certificatesigning.Name)
+	return e.OmitBuiltinAPIs && (name == approver.Name || name == cleaner.Name || name == signer.Name)
 }
 
 func (e Extension) controllerNames() []string {

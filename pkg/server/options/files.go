@@ -11,10 +11,10 @@ import (
 
 	"k8s.io/apiserver/pkg/audit/policy"
 
-	"github.com/pinnace-io/pinnace/internal/files/configfiles"
+	"github.com/pinnace-io/pinnace/internal/apiserver/configfiles"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // OpenFiles validates and normalizes the files that k8s.io/apiserver and the etcd client open by path. It returns a copy of the

@@ -103,7 +103,7 @@ func TestFlags(t *testing.T) {
 // omittedFlags returns the upstream flags that standalone mode omits, each with the reason.
 func omittedFlags() map[string]string {
 	const (
-		backend  = "determined by pkg/etcd"
+		backend  = "determined by internal/etcd"
 		emulated = "version emulation is not supported"
 	)
 	return map[string]string{

@@ -32,7 +32,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
-	"github.com/pinnace-io/pinnace/internal/standaloneapis"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
 
@@ -229,7 +229,7 @@ type completedOptions struct {
 // invalid, the error also includes the validation errors, so that the user can fix all of them at once.
 func (o *Options) Complete() (CompletedOptions, error) {
 	if o.CustomResources && o.Admission != nil {
-		standaloneapis.EnableWebhooks(o.Admission)
+		standalone.EnableWebhooks(o.Admission)
 	}
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
 		// The validate method reports the same feature gate error, so drop that duplicate.

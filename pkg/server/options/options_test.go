@@ -20,8 +20,8 @@ import (
 	"k8s.io/component-base/featuregate"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 // This test checks both Pinnace's own defaults and the upstream defaults that Pinnace relies on.
@@ -85,7 +85,7 @@ func TestStandaloneDefaults(t *testing.T) {
 		t.Errorf("defaults (-want +got):\n%s", diff)
 	}
 	if o.Etcd.StorageConfig.Prefix != etcd.DefaultPrefix || o.QuotaBytes > etcd.MaxQuotaBackendBytes {
-		t.Error("the default prefix or quota conflicts with pkg/etcd")
+		t.Error("the default prefix or quota conflicts with internal/etcd")
 	}
 	completed, err := o.Complete()
 	require.NoError(t, err)

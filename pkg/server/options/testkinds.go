@@ -9,7 +9,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/standaloneapis"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 )
 
 // TestKinds adds kube-apiserver's other kinds, such as Pods and Deployments, to a test server. The only implementation
@@ -37,7 +37,7 @@ func (o *Options) ServeTestKinds(kinds TestKinds) {
 		o.Authentication.APIAudiences = nil // as in kube-apiserver, the default is --service-account-issuer
 		// Extension API servers learn these headers from a ConfigMap, in which kube-apiserver has none by default.
 		o.Authentication.RequestHeader.UIDHeaders = nil
-		standaloneapis.EnableWebhooks(o.Admission)
+		standalone.EnableWebhooks(o.Admission)
 		o.testKinds.AddAdmissionPlugins(o.Admission)
 	}
 }

@@ -18,11 +18,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 // wantCommand runs a pinnace command line, checks its exit code and its output, and returns the output.
@@ -63,7 +63,7 @@ func TestRevokePodCertificate(t *testing.T) {
 	t.Parallel()
 	require.FullRun(t)
 	needCluster(t)
-	files, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	files, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	flag := signersFlag(t, fmt.Sprintf(`
 authorities: [{name: web}, {name: pods, certificateFile: %q, keyFile: %q}]

@@ -18,8 +18,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
@@ -154,7 +154,7 @@ func TestCertificateCommands(t *testing.T) {
 		run(0, "certificate request "+files+" --dns=host.test --signer=example.com/host --approve"+flags, "Issued")
 		pair, err := userfile.ReadKeyPair(files+".crt", files+".key")
 		require.NoError(t, err)
-		return certid.Serial(pair.Leaf.SerialNumber)
+		return certs.Serial(pair.Leaf.SerialNumber)
 	}
 	stored, duplicate, renamed := issue("twice", native), issue("duplicate", native), issue("twice", " --via-csr")
 	root, err := cluster.User("admin", "system:masters")

@@ -25,8 +25,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -190,7 +190,7 @@ func cleanupContext(t *testing.T) context.Context {
 // credentials.
 func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	t.Helper()
-	files, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki"), Names: []string{"pinnace.pinnace-system.svc"}})
+	files, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki"), Names: []string{"pinnace.pinnace-system.svc"}})
 	require.NoError(t, err)
 	o, err := options.NewAggregated()
 	require.NoError(t, err)

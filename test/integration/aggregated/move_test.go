@@ -15,8 +15,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // TestMoveFromTakeover checks what the move to renamed groups keeps in etcd. The takeover stores its objects in the etcd of the
@@ -31,7 +31,7 @@ func TestMoveFromTakeover(t *testing.T) {
 	)
 	h := needHost(t)
 	ns := h.newNamespace(t)
-	serving, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	serving, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	service, err := newEndpoints(t.Context())
 	require.NoError(t, err)

@@ -29,7 +29,7 @@ import (
 	"k8s.io/client-go/util/certificate"
 	csrutil "k8s.io/client-go/util/certificate/csr"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -144,7 +144,7 @@ func (s nativeServer) leaf(t *testing.T, path, bundle string) *x509.Certificate 
 
 func (s nativeServer) record(t *testing.T, leaf *x509.Certificate) reply {
 	t.Helper()
-	return mustSend(t, s.renamed.server, call{path: renamedPKI + "/issuedcertificates/" + certid.Serial(leaf.SerialNumber)})
+	return mustSend(t, s.renamed.server, call{path: renamedPKI + "/issuedcertificates/" + certs.Serial(leaf.SerialNumber)})
 }
 
 func (s nativeServer) testSameName(t *testing.T) {
@@ -169,7 +169,7 @@ func (s nativeServer) testSameName(t *testing.T) {
 		t.Errorf("the record of the renamed CSR is native: %s", record.raw)
 	}
 
-	mustSend(t, s.renamed.server, creation(renamedPKI+"/certificaterevocations", `{spec: {serialNumber: "`+certid.Serial(leaf.SerialNumber)+`"}}`))
+	mustSend(t, s.renamed.server, creation(renamedPKI+"/certificaterevocations", `{spec: {serialNumber: "`+certs.Serial(leaf.SerialNumber)+`"}}`))
 	block, _ := pem.Decode(mustSend(t, s.renamed.server, call{path: renamedPKI + "/certificateauthorities/devices/crl", accept: "*/*"}).raw)
 	if block == nil {
 		t.Fatal("the response is not a PEM CRL")

@@ -16,9 +16,9 @@ import (
 	applymetav1 "k8s.io/client-go/applyconfigurations/meta/v1"
 	"k8s.io/client-go/discovery"
 
+	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
 // olderHostEnv is the environment variable with the path of a kube-apiserver older than Kubernetes 1.36. If it is not set, the

@@ -18,7 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/pkg/doctor"
+	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 )
 
 const hostNetworkPatch = "{spec: {template: {spec: {hostNetwork: true}}}}"

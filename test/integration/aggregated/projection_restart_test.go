@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 
+	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/pkg/admission"
-	"github.com/pinnace-io/pinnace/pkg/doctor"
 )
 
 // prepareRestarts creates the DaemonSets for the later test phases. For some DaemonSets, it saves the etcd value in the backup

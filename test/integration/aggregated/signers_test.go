@@ -21,10 +21,10 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 func writeSignersFile(t *testing.T, content string) string {
@@ -111,7 +111,7 @@ func (s signingServer) events(path string) string {
 func TestSigners(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	serving, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	serving, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	proxy := shared.cluster.FrontProxyCA()
 	proxyFiles := fmt.Sprintf("certificateFile: %q, keyFile: %q", writeSignersFile(t, string(proxy.CertPEM)), writeSignersFile(t, string(proxy.KeyPEM)))
@@ -276,7 +276,7 @@ func TestCASecretRace(t *testing.T) {
 	t.Parallel()
 	ns, client := namespace(t), kubernetes.NewForConfigOrDie(admin(t)).CoreV1()
 	fast := newCA(t)
-	load := func(replica string, generated pki.KeyPair, meanwhile func()) {
+	load := func(replica string, generated servercerts.KeyPair, meanwhile func()) {
 		err := casecrets.New(client, ns, "pinnace").Load(t.Context(), "devices", func() (signing.StoredCA, error) {
 			meanwhile()
 			return signing.StoredCA{Certificate: generated.CertPEM, Key: generated.KeyPEM}, nil

@@ -24,31 +24,31 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const frontProxy = "front-proxy-client"
 
 // as returns a copy of config that authenticates with the given client certificate.
-func as(config *rest.Config, certificate pki.KeyPair) *rest.Config {
+func as(config *rest.Config, certificate servercerts.KeyPair) *rest.Config {
 	out := rest.CopyConfig(config)
 	out.CertData, out.KeyData = certificate.CertPEM, certificate.KeyPEM
 	return out
 }
 
-func issue(t *testing.T, ca pki.KeyPair, name string, groups ...string) pki.KeyPair {
+func issue(t *testing.T, ca servercerts.KeyPair, name string, groups ...string) servercerts.KeyPair {
 	t.Helper()
 	out, err := ca.IssueClient(name, groups, time.Hour)
 	require.NoError(t, err)
 	return out
 }
 
-func newCA(t *testing.T) pki.KeyPair {
+func newCA(t *testing.T) servercerts.KeyPair {
 	t.Helper()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "front-proxy", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	return ca
 }
@@ -63,10 +63,10 @@ func TestAuthenticatedUser(t *testing.T) {
 	token, err := shared.cluster.ServiceAccountToken(t.Context(), in, "robot")
 	require.NoError(t, err)
 
-	anonymous, ours, otherUser := rest.AnonymousClientConfig(config), direct(t), pki.KeyPair{}
+	anonymous, ours, otherUser := rest.AnonymousClientConfig(config), direct(t), servercerts.KeyPair{}
 	proxy, other := shared.cluster.FrontProxyClient(), issue(t, shared.cluster.FrontProxyCA(), "other")
-	client := func(config *rest.Config) pki.KeyPair {
-		return pki.KeyPair{CertPEM: config.CertData, KeyPEM: config.KeyData}
+	client := func(config *rest.Config) servercerts.KeyPair {
+		return servercerts.KeyPair{CertPEM: config.CertData, KeyPEM: config.KeyData}
 	}
 	bob, impostor := client(user(t, "bob", "crew")), client(user(t, frontProxy))
 	alice := http.Header{"X-Remote-User": {"alice"}, "X-Remote-Uid": {"42"}, "X-Remote-Group": {"devs", "ops"}, "X-Remote-Extra-Acme.com%2fproject": {"p1"}}
@@ -83,7 +83,7 @@ func TestAuthenticatedUser(t *testing.T) {
 		unknown = "401"
 	)
 	for name, test := range map[string]struct {
-		certificate pki.KeyPair
+		certificate servercerts.KeyPair
 		header      http.Header
 		want        string
 	}{
@@ -284,13 +284,13 @@ func (s *trustSteps) publish(t *testing.T, key, value string) {
 }
 
 // asAdmin sends a request as a front proxy that asserts an administrator's identity.
-func asAdmin(t *testing.T, ours *rest.Config, proxy pki.KeyPair) reply {
+func asAdmin(t *testing.T, ours *rest.Config, proxy servercerts.KeyPair) reply {
 	t.Helper()
 	return send(t, as(ours, proxy), call{path: "/apis/" + renamedApps + "/v1/daemonsets",
 		header: http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {"system:masters"}}})
 }
 
-func (s *trustSteps) awaitCode(t *testing.T, proxy pki.KeyPair, code int) {
+func (s *trustSteps) awaitCode(t *testing.T, proxy servercerts.KeyPair, code int) {
 	t.Helper()
 	require.Eventually(t, func() error {
 		if a := asAdmin(t, s.ours, proxy); a.code != code {

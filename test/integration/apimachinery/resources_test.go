@@ -21,13 +21,13 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
-	"github.com/pinnace-io/pinnace/pkg/controllers/systemnamespaces"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -360,7 +360,7 @@ func TestResourceStorage(t *testing.T) {
 		}
 	}
 	keys = append(keys, "/registry/pki.pinnace.dev/acmemarkers/acmeaccounts:x::VERSION")
-	for _, name := range systemnamespaces.Names() {
+	for _, name := range controllers.SystemNamespaces() {
 		keys = append(keys, "/registry/namespaces/"+name)
 	}
 	policy, err := rbac.NewPolicy()

@@ -11,10 +11,10 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/controllers/systemnamespaces"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
@@ -44,7 +44,7 @@ func revision(name string) map[string]any {
 
 func TestSystemNamespaces(t *testing.T) {
 	t.Parallel()
-	for _, name := range systemnamespaces.Names() {
+	for _, name := range controllers.SystemNamespaces() {
 		got := ts.MustSend(t, ts.Get(ts.NamespacePath(name)))
 		ts.WantNamespace(t, got, http.StatusOK, name)
 		ts.WantField(t, got, "metadata.managedFields.0.manager", "kube-apiserver")

@@ -23,21 +23,21 @@ import (
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/issuer"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
-func newCA(t *testing.T) *pki.Bundle {
+func newCA(t *testing.T) *servercerts.Bundle {
 	t.Helper()
-	bundle, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	bundle, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	return bundle
 }
 
-func withClientCert(t *testing.T, config *rest.Config, ca *pki.Bundle, name string, groups ...string) *rest.Config {
+func withClientCert(t *testing.T, config *rest.Config, ca *servercerts.Bundle, name string, groups ...string) *rest.Config {
 	t.Helper()
 	client, err := ca.CA.IssueClient(name, groups, time.Hour)
 	require.NoError(t, err)
@@ -224,7 +224,7 @@ func TestFilesAreReloaded(t *testing.T) {
 
 	// Issue a new serving certificate from the same CA.
 	require.NoError(t, os.Remove(serving.ServingCertFile))
-	next, err := pki.Ensure(pki.Config{Dir: filepath.Dir(serving.CAFile), Names: []string{"next.example"}})
+	next, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Dir(serving.CAFile), Names: []string{"next.example"}})
 	require.NoError(t, err)
 	ts.WriteFile(t, path("tls.crt"), string(next.Serving.CertPEM))
 	ts.WriteFile(t, path("tls.key"), string(next.Serving.KeyPEM))

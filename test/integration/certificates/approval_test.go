@@ -19,11 +19,11 @@ import (
 	cachetesting "k8s.io/client-go/tools/cache/testing"
 	"k8s.io/client-go/tools/record"
 
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificateapproval"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const approving = `
@@ -160,9 +160,9 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 	made, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
 	require.NoError(t, err)
 	results := &approvalRecorder{CertificateSigningRequestInterface: s.requests, approvals: make(chan error, 10)}
-	controller := certificateapproval.New(certificateapproval.Config{Reviews: s.client.AuthorizationV1().SubjectAccessReviews(), Config: certificaterequests.Config{
+	controller := approver.New(approver.Config{Reviews: s.client.AuthorizationV1().SubjectAccessReviews(), Config: csr.Config{
 		Requests: results, Informer: informer, Signers: func() *signing.Signers { return made },
-		Events: certificaterequests.NewEvents(record.NewFakeRecorder(10)), Metrics: certificaterequests.NewMetrics(),
+		Events: csr.NewEvents(record.NewFakeRecorder(10)), Metrics: csr.NewMetrics(),
 	}})
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan struct{})

@@ -21,10 +21,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const prefix = "/registry/certificatesigningrequests/"
@@ -163,7 +163,7 @@ func newReplicas(t *testing.T, args ...string) []*replica {
 	t.Helper()
 	program, signers := testserver.Binary(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
 	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace, approval: [{name: all, expression: "true"}]}]`)
-	own, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	own, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	var replicas []*replica
 	for range 3 {

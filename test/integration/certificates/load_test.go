@@ -22,13 +22,13 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificatecleaning"
-	"github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const (
@@ -65,11 +65,11 @@ func BenchmarkCleaning(b *testing.B) {
 		informer := informers.NewSharedInformerFactory(connect(b, config), 0).Certificates().V1().CertificateSigningRequests().Informer()
 		go informer.RunWithContext(ctx)
 		cache.WaitForCacheSync(ctx.Done(), informer.HasSynced)
-		cleaner := certificatecleaning.New(certificatecleaning.Config{Config: certificaterequests.Config{
-			Requests: requests, Informer: informer, Signers: func() *signing.Signers { return made }, Metrics: certificaterequests.NewMetrics(),
+		controller := cleaner.New(cleaner.Config{Config: csr.Config{
+			Requests: requests, Informer: informer, Signers: func() *signing.Signers { return made }, Metrics: csr.NewMetrics(),
 		}})
 		var cleaning sync.WaitGroup
-		cleaning.Go(func() { cleaner.Run(ctx) })
+		cleaning.Go(func() { controller.Run(ctx) })
 
 		var resting, working []time.Duration
 		for range windows / 2 {

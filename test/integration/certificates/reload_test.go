@@ -17,13 +17,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func replaceCA(t *testing.T, dir string) *x509.Certificate {
 	t.Helper()
-	made, err := pki.Ensure(pki.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	made, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	for name, content := range map[string][]byte{"ca.crt": made.CA.CertPEM, "ca.key": made.CA.KeyPEM} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))

@@ -23,9 +23,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -89,11 +88,11 @@ func testRequest(t *testing.T, s session) {
 		t.Errorf("the key file does not have mode 0600: %v, %v", info, err)
 	}
 
-	seen := map[string]bool{certid.Serial(first.SerialNumber): true}
+	seen := map[string]bool{certs.Serial(first.SerialNumber): true}
 	for range 2 {
 		var result enrollment.Result
 		require.NoError(t, json.Unmarshal([]byte(s.ok(request+" -o json", "^Using the existing key")), &result))
-		if serial := certid.Serial(s.verify("web").SerialNumber); seen[serial] || serial != result.SerialNumber || s.read("web.key") != key {
+		if serial := certs.Serial(s.verify("web").SerialNumber); seen[serial] || serial != result.SerialNumber || s.read("web.key") != key {
 			t.Errorf("want a new certificate for the same key, got %+v", result)
 		}
 		seen[result.SerialNumber] = true
@@ -128,7 +127,7 @@ func testExistingRequest(t *testing.T, s session) {
 	}
 	ts.WriteFile(t, s.path("equal.csr"), string(request))
 	s.ok("certificate renew @tomcat --csr=@equal.csr", "is due for renewal")
-	content, err := certgen.EncodeKey(key, certgen.PKCS8)
+	content, err := certs.EncodeKey(key, certs.PKCS8)
 	require.NoError(t, err)
 	ts.WriteFile(t, s.path("tomcat.key"), string(content))
 	s.verify("tomcat")
@@ -216,7 +215,7 @@ func testRenew(t *testing.T, s session) {
 func testRevoke(t *testing.T, s session) {
 	s.ok("certificate request @leaked --dns=leaked.test --approve", "^Issued")
 	leaked := s.verify("leaked")
-	serial := certid.Serial(leaked.SerialNumber)
+	serial := certs.Serial(leaked.SerialNumber)
 	s.ok("certificate list --name=leaked --since=1h", `^SERIAL .*\n`+serial+` +CN=leaked.test +DNS:leaked.test +pinnace.dev/serving +kubernetes-admin +\S+ +Valid\n$`)
 	s.ok("certificate revoke --reason=key-compromise serial="+strings.ToUpper(serial), "^Revoked certificate "+serial+` \(CN=leaked.test\)\n$`)
 	s.ok("certificate revoke @leaked.crt --reason=superseded", "the reason stays keyCompromise.*is already revoked")
@@ -292,8 +291,8 @@ func testRotate(t *testing.T, s session) {
 
 	s.ok("certificate request @stale --dns=stale.test --signer=example.com/rotating --duration=3650d", "shortened the lifetime")
 	s.ok("ca retire rotating --force", `no longer trusts key \w+\n$`)
-	s.ok("certificate list --signer=example.com/rotating --state=retired", `^SERIAL .*\n`+certid.Serial(old.SerialNumber)+` [^\n]* Retired\n$`)
-	s.fails("certificate revoke "+certid.Serial(old.SerialNumber), "was retired")
+	s.ok("certificate list --signer=example.com/rotating --state=retired", `^SERIAL .*\n`+certs.Serial(old.SerialNumber)+` [^\n]* Retired\n$`)
+	s.fails("certificate revoke "+certs.Serial(old.SerialNumber), "was retired")
 	watch.await("Renewed")
 	if s.verify("node").Equal(old) || strings.Count(s.read("node-ca.crt"), "BEGIN") != 1 {
 		t.Error("the files still depend on the retired root")

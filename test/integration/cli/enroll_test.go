@@ -22,11 +22,11 @@ import (
 
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -97,7 +97,7 @@ func (s session) createToken(path, flags string) (enrollment.Token, string) {
 
 func (s session) serial(name string) string {
 	s.t.Helper()
-	return certid.Serial(s.verify(name).SerialNumber)
+	return certs.Serial(s.verify(name).SerialNumber)
 }
 
 // proxy starts a TLS server that calls handle with a handler that forwards to the session's server, using config's credentials.
@@ -206,7 +206,7 @@ func testEnroll(t *testing.T, s session) {
 	require.NoError(t, ts.DiffError(want, describe()))
 	machine.fails("certificate renew @web --force --signer=pinnace.dev/client", `is from signer "pinnace.dev/serving"`)
 	machine.fails("certificate renew @web --force --via-csr", "--via-csr needs")
-	serial := certid.Serial(first.SerialNumber)
+	serial := certs.Serial(first.SerialNumber)
 	s.ok("certificate list --name=bücher --expires-within=1d", "RENEWED-BY +SELF-RENEWAL\n.*"+serial+`[^\n]* `+s.serial("web")+` \(new key\) +from token `+token.Name)
 	s.ok("certificate list --name=bücher", "renews "+serial)
 

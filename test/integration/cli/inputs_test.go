@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
@@ -78,7 +78,7 @@ func testKubeconfigWithoutLogin(t *testing.T, s session) {
 }
 
 func testListRenewals(t *testing.T, s session) {
-	serial := func(name string) string { return certid.Serial(s.verify(name).SerialNumber) }
+	serial := func(name string) string { return certs.Serial(s.verify(name).SerialNumber) }
 	old := map[string]string{}
 	// "forgotten" and "kept" simulate two hosts with certificates for the same DNS name.
 	for _, names := range [][2]string{{"forgotten", "twin"}, {"kept", "twin"}, {"rekeyed", "rekeyed"}, {"undone", "undone"}} {
@@ -107,7 +107,7 @@ func testNameSyntax(t *testing.T, s session) {
 	printed := strings.Fields(s.ok("certificate approve csr/"+name, "approved"))[0]
 	s.ok("certificate approve "+printed, "approved")
 	s.ok(request, "Issued")
-	serial := certid.Serial(s.verify("intl").SerialNumber)
+	serial := certs.Serial(s.verify("intl").SerialNumber)
 	for _, name := range []string{"müller.test", "MÜLL", "mu\u0308ller.test", "xn--mller-kva.test"} {
 		s.ok("certificate list --name="+name, serial)
 	}

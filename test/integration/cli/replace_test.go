@@ -29,9 +29,9 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func noError(t *testing.T, err error) {
@@ -51,12 +51,12 @@ func (s session) restConfig() *rest.Config {
 }
 
 // certify generates a key and a certificate for it. If issuer is nil, the certificate is self-signed.
-func certify(t *testing.T, template *x509.Certificate, issuer *pki.KeyPair) pki.KeyPair {
+func certify(t *testing.T, template *x509.Certificate, issuer *servercerts.KeyPair) servercerts.KeyPair {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	noError(t, err)
 	if issuer == nil {
-		issuer = &pki.KeyPair{Certificate: template, Key: key}
+		issuer = &servercerts.KeyPair{Certificate: template, Key: key}
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, issuer.Certificate, key.Public(), issuer.Key)
 	noError(t, err)
@@ -64,7 +64,7 @@ func certify(t *testing.T, template *x509.Certificate, issuer *pki.KeyPair) pki.
 	noError(t, err)
 	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(key)
 	noError(t, err)
-	return pki.KeyPair{Certificate: certificate, CertPEM: userfile.EncodeCertificates(certificate), Key: key, KeyPEM: keyPEM}
+	return servercerts.KeyPair{Certificate: certificate, CertPEM: userfile.EncodeCertificates(certificate), Key: key, KeyPEM: keyPEM}
 }
 
 func agedCA(name string) *x509.Certificate {
@@ -86,7 +86,7 @@ func (s session) acceptsAdminFrom(key keyring.Key) bool {
 	s.t.Helper()
 	admin := certify(s.t, &x509.Certificate{
 		Subject: pkix.Name{CommonName: "eve", Organization: []string{"system:masters"}}, NotAfter: time.Now().Add(time.Hour),
-	}, &pki.KeyPair{Certificate: key.Certificate(), Key: key.Signer})
+	}, &servercerts.KeyPair{Certificate: key.Certificate(), Key: key.Signer})
 	config := s.restConfig()
 	config.CertData, config.KeyData = admin.CertPEM, admin.KeyPEM
 	_, err := kubernetes.NewForConfigOrDie(config).CoreV1().Secrets("").List(s.t.Context(), metav1.ListOptions{})

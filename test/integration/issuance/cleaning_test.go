@@ -22,10 +22,10 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 type backdatedCSR struct {
@@ -110,7 +110,7 @@ func (s *server) createBackdated(t *testing.T, o backdatedCSR) string {
 	if o.expires != 0 {
 		// Like a signer, backdate the certificate by five minutes.
 		begin := time.Now().Add(-o.age - 5*time.Minute)
-		issued, err := s.serving.IssueServing(pki.CertificateConfig{Name: "a", NotBefore: begin, NotAfter: time.Now().Add(o.expires)})
+		issued, err := s.serving.IssueServing(servercerts.CertificateConfig{Name: "a", NotBefore: begin, NotAfter: time.Now().Add(o.expires)})
 		require.NoError(t, err)
 		csr.Status.Certificate = issued.CertPEM
 		if _, err := requests.UpdateStatus(t.Context(), csr, metav1.UpdateOptions{}); err != nil {

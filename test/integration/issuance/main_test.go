@@ -22,10 +22,10 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const (
@@ -44,7 +44,7 @@ type server struct {
 	// config authenticates as an administrator.
 	config *rest.Config
 	// These are the CAs for client certificates and for kubelet serving certificates.
-	clients, serving pki.KeyPair
+	clients, serving servercerts.KeyPair
 	// namesRules is true if the server includes the name of the matching rule in its approval messages.
 	namesRules bool
 	etcd       *clientv3.Client
@@ -100,12 +100,12 @@ func run(m *testing.M) (code int) {
 
 type files struct {
 	tokens, signers, servingCert, servingKey string
-	serving                                  pki.KeyPair
+	serving                                  servercerts.KeyPair
 }
 
 func writeFiles(dir string) (out files, err error) {
 	now := time.Now()
-	out.serving, err = pki.NewCA(pki.CertificateConfig{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingCALifetime)})
+	out.serving, err = servercerts.NewCA(servercerts.CertificateConfig{Name: "serving-ca", NotBefore: now.Add(-time.Hour), NotAfter: now.Add(servingCALifetime)})
 	if err != nil {
 		return out, err
 	}
@@ -137,7 +137,7 @@ func (f files) startStandalone(ctx context.Context, alone *envtest.Environment) 
 	if err != nil {
 		return nil, err
 	}
-	ca, err := pki.LoadCA(filepath.Join(alone.DataDir, "pki"))
+	ca, err := servercerts.LoadCA(filepath.Join(alone.DataDir, "pki"))
 	if err != nil {
 		return nil, err
 	}
@@ -171,7 +171,7 @@ func (f files) startUpstream(ctx context.Context, cluster *kube.Cluster) (*serve
 // complete finishes a server's setup. It starts the controllers and adds the roles that kubeadm grants to nodes. pkiDir contains
 // the server's own CA, which signs client certificates.
 func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.Cluster, pkiDir string, args ...string) (*server, error) {
-	ca, err := pki.LoadCA(pkiDir)
+	ca, err := servercerts.LoadCA(pkiDir)
 	if err != nil {
 		return nil, err
 	}

@@ -21,11 +21,11 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
-	"github.com/pinnace-io/pinnace/pkg/server/patchcost"
 )
 
 const (
@@ -245,7 +245,7 @@ func testCustomLimits(t *testing.T, w widgets) {
 	w.install(t)
 	var names []string
 	var items []map[string]string
-	for i := range patchcost.MaxKeyed + 1 {
+	for i := range patch.MaxKeyed + 1 {
 		names, items = append(names, fmt.Sprint(i)), append(items, map[string]string{})
 	}
 	path, tooMany := w.path()+"/a", map[string]any{"set": names}

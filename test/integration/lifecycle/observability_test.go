@@ -36,8 +36,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
+	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // dedicatedServer starts a server in its own process, because metrics and profiles are per process. If the tests use an external

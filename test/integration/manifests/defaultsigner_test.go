@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 // signersConfigOf returns the configuration in the rendered ConfigMap, or an empty one if there is none.

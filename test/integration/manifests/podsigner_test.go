@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const withPodSigner = "--set=defaultPodSigner=true"

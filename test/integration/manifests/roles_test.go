@@ -13,8 +13,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/authz/rbac"
 )
 
 // grant is the part of a ClusterRole or a ClusterRoleBinding that decides access.

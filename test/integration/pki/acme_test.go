@@ -31,8 +31,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/acmeclient"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -123,7 +123,7 @@ func viaACME(t *testing.T, c *acmeclient.Client, o order) (machine, error) {
 	if err != nil {
 		return machine{}, err
 	}
-	keyPEM, err := certgen.EncodeKey(o.key, certgen.PKCS8)
+	keyPEM, err := certs.EncodeKey(o.key, certs.PKCS8)
 	require.NoError(t, err)
 	return machine{newCredential(t, chain, keyPEM), o}, nil
 }

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -25,14 +25,14 @@ import (
 
 // caFile returns the key and the chain of a CA whose certificate is valid from a day ago for a year, unless change
 // says otherwise. Without a parent, it is a root.
-func caFile(t *testing.T, key crypto.Signer, parent *certgen.CA, change func(*x509.Certificate)) []byte {
+func caFile(t *testing.T, key crypto.Signer, parent *certs.CA, change func(*x509.Certificate)) []byte {
 	t.Helper()
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "First"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: certgen.RootKeyUsage,
+		Subject: pkix.Name{CommonName: "First"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: certs.RootKeyUsage,
 		NotBefore: time.Now().Add(-day), NotAfter: time.Now().Add(365 * day),
 	}
 	change(template)
-	issuer := certgen.CA{Chain: []*x509.Certificate{template}, Signer: key}
+	issuer := certs.CA{Chain: []*x509.Certificate{template}, Signer: key}
 	var rest []byte
 	if parent != nil {
 		issuer = *parent
@@ -40,21 +40,21 @@ func caFile(t *testing.T, key crypto.Signer, parent *certgen.CA, change func(*x5
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, issuer.Chain[0], key.Public(), issuer.Signer)
 	require.NoError(t, err)
-	block, err := certgen.MarshalKey(key, certgen.PKCS8)
+	block, err := certs.MarshalKey(key, certs.PKCS8)
 	require.NoError(t, err)
 	return slices.Concat(pem.EncodeToMemory(&block), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), rest)
 }
 
 func newCAKey(t *testing.T) crypto.Signer {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
 	return key
 }
 
-func newParent(t *testing.T) *certgen.CA {
+func newParent(t *testing.T) *certs.CA {
 	t.Helper()
-	root, err := certgen.NewRoot(certgen.DefaultRoot("Root", time.Now().Add(-400*day), 1), newCAKey(t))
+	root, err := certs.NewRoot(certs.DefaultRoot("Root", time.Now().Add(-400*day), 1), newCAKey(t))
 	require.NoError(t, err)
 	return &root
 }

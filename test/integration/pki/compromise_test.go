@@ -16,7 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -135,7 +135,7 @@ func testSerialNumberForms(t *testing.T, s server) {
 	for want, invalid := range map[string]spec{
 		"exceeds 20 octets": {SerialNumber: strings.Repeat("ab", 32), Authority: "pinnace-serving"},
 		"fingerprint of the certificate with serial number " + web.serial(): {
-			SerialNumber: certid.Serial(new(big.Int).SetBytes(fingerprint[:])), Authority: "pinnace-serving",
+			SerialNumber: certs.Serial(new(big.Int).SetBytes(fingerprint[:])), Authority: "pinnace-serving",
 		},
 		"appears to be decimal":     {SerialNumber: strings.Repeat("12", 19), Authority: "pinnace-serving"},
 		"is not a key of authority": {SerialNumber: web.serial(), Authority: "pinnace"},

@@ -25,8 +25,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -135,22 +135,22 @@ func TestDirectIssuanceMatchesCSRs(t *testing.T) {
 // constrainedSigners returns paritySigners with an intermediate CA that may sign only for names in good.test.
 func constrainedSigners(t *testing.T) string {
 	t.Helper()
-	root, err := certgen.NewRoot(certgen.DefaultRoot("root", time.Now(), 1), keyOfType(t, x509.ECDSA))
+	root, err := certs.NewRoot(certs.DefaultRoot("root", time.Now(), 1), keyOfType(t, x509.ECDSA))
 	require.NoError(t, err)
 	key := keyOfType(t, x509.ECDSA)
 	intermediate, err := root.Issue(&x509.Certificate{
 		Subject: pkix.Name{CommonName: "intermediate"}, NotBefore: root.Certificate().NotBefore, NotAfter: root.NotAfter(),
-		IsCA: true, KeyUsage: certgen.RootKeyUsage, PermittedDNSDomains: []string{"good.test"},
+		IsCA: true, KeyUsage: certs.RootKeyUsage, PermittedDNSDomains: []string{"good.test"},
 	}, key.Public(), nil)
 	require.NoError(t, err)
-	keyPEM, err := certgen.EncodeKey(key, certgen.PKCS8)
+	keyPEM, err := certs.EncodeKey(key, certs.PKCS8)
 	require.NoError(t, err)
 	return fmt.Sprintf(paritySigners, writeFile(t, userfile.EncodeCertificates(intermediate, root.Certificate())), writeFile(t, keyPEM))
 }
 
 func keyOfType(t *testing.T, algorithm x509.PublicKeyAlgorithm) crypto.Signer {
 	t.Helper()
-	key, err := certgen.KeyType{Algorithm: algorithm, Bits: 256}.Generate()
+	key, err := certs.KeyType{Algorithm: algorithm, Bits: 256}.Generate()
 	require.NoError(t, err)
 	return key
 }

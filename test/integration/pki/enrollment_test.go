@@ -30,7 +30,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -125,7 +125,7 @@ func (s server) request(t *testing.T, o order) (machine, error) {
 	if err != nil || o.dryRun {
 		return machine{}, err
 	}
-	keyPEM, err := certgen.EncodeKey(o.key, certgen.PKCS8)
+	keyPEM, err := certs.EncodeKey(o.key, certs.PKCS8)
 	require.NoError(t, err)
 	return machine{newCredential(t, issued.Status.Certificate, keyPEM), o}, nil
 }
@@ -139,7 +139,7 @@ func (s server) mustRequest(t *testing.T, o order) machine {
 
 func generateKey(t *testing.T) crypto.Signer {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
 	return key
 }

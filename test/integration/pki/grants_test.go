@@ -30,7 +30,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -142,7 +142,7 @@ signers:
 
 		setMaxDuration("180d", 2*quarter)
 		for _, m := range []machine{short, enrolledShort} {
-			wantLifetime(t, s.mustRenew(t, m), quarter-certgen.Backdate)
+			wantLifetime(t, s.mustRenew(t, m), quarter-certs.Backdate)
 		}
 	})
 }

@@ -27,7 +27,7 @@ import (
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -151,7 +151,7 @@ var guards = map[string]guard{
 	"policy": {
 		enable: func(tr *trial) {
 			var err error
-			tr.order.key, err = certgen.KeyType{Algorithm: x509.ECDSA, Bits: 384}.Generate()
+			tr.order.key, err = certs.KeyType{Algorithm: x509.ECDSA, Bits: 384}.Generate()
 			require.NoError(tr, err)
 		},
 		refusal: `rule "key-size"`,
@@ -319,7 +319,7 @@ func (tr *trial) awaitAudit(what string, matches func(annotations map[string]str
 
 func wantLifetime(t *testing.T, m machine, want time.Duration) {
 	t.Helper()
-	if got := m.NotAfter.Sub(m.NotBefore) - certgen.Backdate; got != want {
+	if got := m.NotAfter.Sub(m.NotBefore) - certs.Backdate; got != want {
 		t.Errorf("the certificate has a lifetime of %s, want %s", got, want)
 	}
 }

@@ -26,7 +26,7 @@ import (
 	"k8s.io/client-go/util/certificate/csr"
 	"k8s.io/client-go/util/keyutil"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -105,7 +105,7 @@ func newCredential(t *testing.T, certPEM, keyPEM []byte) credential {
 	return credential{Certificate: chain[0], certPEM: certPEM, keyPEM: keyPEM}
 }
 
-func (c credential) serial() string { return certid.Serial(c.SerialNumber) }
+func (c credential) serial() string { return certs.Serial(c.SerialNumber) }
 
 // approvedCSR creates and approves a CSR that requests a lifetime of 10 minutes. It returns the CSR and its private key.
 func (s server) approvedCSR(t *testing.T, signer, name string) (*certificatesv1.CertificateSigningRequest, []byte) {

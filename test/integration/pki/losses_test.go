@@ -13,9 +13,9 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const (
@@ -334,7 +334,7 @@ func TestCopyFromBeforeARestoreIsRefused(t *testing.T) {
 
 func TestProvidedCAIsNotReplacedByAGeneratedOne(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "corp", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "corp", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	files := fmt.Sprintf("certificateFile: %q, keyFile: %q", writeFile(t, ca.CertPEM), writeFile(t, ca.KeyPEM))
 	s := startRestorableServer(t, signersFlag(t, "authorities: [{name: corp, "+files+"}]"))

@@ -23,11 +23,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 type spec = pkiv1alpha1.CertificateRevocationSpec
@@ -35,7 +35,7 @@ type spec = pkiv1alpha1.CertificateRevocationSpec
 // issueOffline signs a client certificate directly with a data directory's CA, so no IssuedCertificate exists for it.
 func issueOffline(t *testing.T, dataDir, name string, lifetime time.Duration) credential {
 	t.Helper()
-	ca, err := pki.LoadCA(filepath.Join(dataDir, "pki"))
+	ca, err := servercerts.LoadCA(filepath.Join(dataDir, "pki"))
 	require.NoError(t, err)
 	pair, err := ca.IssueClient(name, nil, lifetime)
 	require.NoError(t, err)
@@ -226,7 +226,7 @@ func TestRevokeAdministrator(t *testing.T) {
 
 func TestRevokeCertificateOfClientCA(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "corporate", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "corporate", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	pair, err := ca.IssueClient("ada", nil, time.Hour)
 	require.NoError(t, err)
@@ -242,7 +242,7 @@ func TestRevokeCertificateOfClientCA(t *testing.T) {
 func TestRevocationBySerialCoversCAsWithTheSameName(t *testing.T) {
 	t.Parallel()
 	files := func() string {
-		ca, err := pki.NewCA(pki.CertificateConfig{Name: "same", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+		ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "same", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 		require.NoError(t, err)
 		return "certificateFile: " + writeFile(t, ca.CertPEM) + ", keyFile: " + writeFile(t, ca.KeyPEM)
 	}

@@ -25,12 +25,12 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const (
@@ -194,7 +194,7 @@ func awaitAdmin(t *testing.T, dataDir, issuer string) (admin credential) {
 func TestExpiredOwnCAIsReplaced(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	old, err := pki.Ensure(pki.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-11, 0, 0))})
+	old, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-11, 0, 0))})
 	require.NoError(t, err)
 	ts.StartProcess(t, dir)
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "admin.kubeconfig"))
@@ -202,7 +202,7 @@ func TestExpiredOwnCAIsReplaced(t *testing.T) {
 	s := connect(config)
 	wantIssuer(t, s.issue(t, loginSigner, "ada"), "pinnace-ca-2")
 	s.awaitKeys(t, "pinnace", active)
-	if copied := readFile(t, dir, "pki", "expired-ca-"+certid.Key(old.CA.Certificate)+".pem"); !bytes.Contains(copied, old.CA.CertPEM) || !bytes.Contains(copied, []byte("PRIVATE KEY")) {
+	if copied := readFile(t, dir, "pki", "expired-ca-"+certs.KeyID(old.CA.Certificate)+".pem"); !bytes.Contains(copied, old.CA.CertPEM) || !bytes.Contains(copied, []byte("PRIVATE KEY")) {
 		t.Errorf("the copy of the expired CA is incomplete:\n%s", copied)
 	}
 }
@@ -210,7 +210,7 @@ func TestExpiredOwnCAIsReplaced(t *testing.T) {
 func TestRotationStartsBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	old, err := pki.Ensure(pki.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-9, 0, 0))})
+	old, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-9, 0, 0))})
 	require.NoError(t, err)
 	keys := start(t, &envtest.Environment{DataDir: dir}).awaitKeys(t, "pinnace", active, pending)
 	if got, want := time.Until(keys[1].NextPhaseTime.Time), time.Until(old.CA.Certificate.NotAfter)/2; (got - want).Abs() > time.Hour {
@@ -220,7 +220,7 @@ func TestRotationStartsBeforeExpiry(t *testing.T) {
 
 func TestCAFromFilesDoesNotRotate(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "files-ca", NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "files-ca", NotBefore: time.Now().AddDate(-9, 0, 0), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t,
 		"authorities: [{name: files, certificateFile: "+writeFile(t, ca.CertPEM)+", keyFile: "+writeFile(t, ca.KeyPEM)+"}]")}})
@@ -235,7 +235,7 @@ func TestCAFromFilesDoesNotRotate(t *testing.T) {
 
 func TestRotationIgnoresTheBrokenFilesOfAnotherCA(t *testing.T) {
 	t.Parallel()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "files-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "files-ca", NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour)})
 	require.NoError(t, err)
 	keyFile := writeFile(t, ca.KeyPEM)
 	s := start(t, &envtest.Environment{Args: []string{signersFlag(t, `

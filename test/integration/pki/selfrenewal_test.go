@@ -19,13 +19,13 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/keyutil"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func loginOrder() order {
@@ -174,9 +174,9 @@ func testSuperseded(t *testing.T, s server) {
 // expiredAncestor returns an expired certificate, and a valid one whose record says that it renewed the former.
 func expiredAncestor(t *testing.T, s server, dataDir string) (expired, renewal machine) {
 	t.Helper()
-	pair, err := pki.LoadCA(filepath.Join(dataDir, "pki"))
+	pair, err := servercerts.LoadCA(filepath.Join(dataDir, "pki"))
 	require.NoError(t, err)
-	ca := certgen.CA{Chain: []*x509.Certificate{pair.Certificate}, Signer: pair.Key}
+	ca := certs.CA{Chain: []*x509.Certificate{pair.Certificate}, Signer: pair.Key}
 	var grant pkiv1alpha1.SelfRenewal
 	issue := func(notAfter time.Time) machine {
 		o := loginOrder().with(func(o *order) { o.subject, o.key = "CN=ada", generateKey(t) })

@@ -25,7 +25,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/client-go/util/keyutil"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/acmeclient"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/offlineroot"
@@ -108,7 +108,7 @@ func (s acmeServer) account(t *testing.T, name string) *acmeclient.Client {
 
 func (s acmeServer) obtain(t *testing.T, account string) ([]byte, error) {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
 	csr, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{DNSNames: []string{orderedName}}, key)
 	require.NoError(t, err)

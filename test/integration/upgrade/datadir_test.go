@@ -28,9 +28,9 @@ import (
 	"k8s.io/client-go/util/cert"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -73,9 +73,9 @@ func testPKIFiles(t *testing.T, release string) {
 	dir := unpack(t, dataDirFixture(release))
 	want := [][]byte{readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, serverPKI, "admin.crt"), readFile(t, dir, devicesPKI, "ca.crt")}
 	clock := clocktesting.NewFakePassiveClock(parseCertificate(t, want[0]).NotBefore.Add(48 * time.Hour))
-	bundle, err := pki.EnsureContext(t.Context(), pki.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
+	bundle, err := servercerts.EnsureContext(t.Context(), servercerts.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
 	require.NoError(t, err)
-	devices, err := pki.EnsureAuthority(t.Context(), pki.AuthorityConfig{Dir: filepath.Join(dir, devicesPKI), Name: "devices", Clock: clock})
+	devices, err := servercerts.EnsureAuthority(t.Context(), servercerts.AuthorityConfig{Dir: filepath.Join(dir, devicesPKI), Name: "devices", Clock: clock})
 	require.NoError(t, err)
 	if diff := cmp.Diff(want, [][]byte{bundle.CA.CertPEM, bundle.Admin.CertPEM, devices.CertPEM}); diff != "" {
 		t.Errorf("server CA, admin certificate and signer CA (-released +got):\n%s", diff)

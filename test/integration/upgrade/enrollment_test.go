@@ -20,13 +20,13 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // A record holds its certificate's exact bytes, so the tests cannot sign the certificates again with other dates. Instead, they
@@ -91,7 +91,7 @@ func recordEnrollment(t *testing.T) {
 func (r *recorder) writeLongLivedCA(t *testing.T, dir string) {
 	t.Helper()
 	now := time.Now()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: dir, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(100, 0, 0)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: dir, NotBefore: now.Add(-time.Hour), NotAfter: now.AddDate(100, 0, 0)})
 	require.NoError(t, err)
 	require.NoError(t, os.MkdirAll(filepath.Join(r.dir, dir), 0o700))
 	r.writeFile(t, filepath.Join(dir, "ca.crt"), ca.CertPEM)
@@ -182,9 +182,9 @@ func (u upgraded) wantRenewal(t *testing.T, old, renewed *x509.Certificate) {
 	config := rest.CopyConfig(u.env.Config)
 	config.ContentType = ""
 	records := clientset.NewForConfigOrDie(config).PKIV1alpha1().IssuedCertificates()
-	before, err := records.Get(t.Context(), certid.Serial(old.SerialNumber), metav1.GetOptions{})
+	before, err := records.Get(t.Context(), certs.Serial(old.SerialNumber), metav1.GetOptions{})
 	require.NoError(t, err)
-	after, err := records.Get(t.Context(), certid.Serial(renewed.SerialNumber), metav1.GetOptions{})
+	after, err := records.Get(t.Context(), certs.Serial(renewed.SerialNumber), metav1.GetOptions{})
 	require.NoError(t, err)
 	if got := after.Spec.SelfRenewal; got == nil || got.Renews != before.Name || got.Origin != before.Spec.SelfRenewal.Origin {
 		t.Errorf("selfRenewal = %+v, want a renewal of %s in the series of %+v", got, before.Name, before.Spec.SelfRenewal)

@@ -20,10 +20,10 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
-	"github.com/pinnace-io/pinnace/internal/pki/grantreport"
+	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -94,7 +94,7 @@ func (s grantServer) createMachine(t *testing.T, name string, flags ...string) {
 
 func (s grantServer) identifyMachine(t *testing.T, name string) {
 	t.Helper()
-	s.writeFile(t, name+".id", []byte(certid.Serial(parseCertificate(t, readFile(t, s.dir, name+".crt")).SerialNumber)))
+	s.writeFile(t, name+".id", []byte(certs.Serial(parseCertificate(t, readFile(t, s.dir, name+".crt")).SerialNumber)))
 }
 
 // createAccount creates an ACME credential, and registers an account with it.
@@ -144,9 +144,9 @@ func (s grantServer) use(t *testing.T, name string) error {
 // reportedStates returns each state with its reason, by ID. The server reports a machine only if it has just refused its renewal.
 func (s grantServer) reportedStates(t *testing.T) map[string]string {
 	t.Helper()
-	body, err := kubernetes.NewForConfigOrDie(s.env.Config).RESTClient().Get().AbsPath(grantreport.Path).DoRaw(t.Context())
+	body, err := kubernetes.NewForConfigOrDie(s.env.Config).RESTClient().Get().AbsPath(grantstate.ReportPath).DoRaw(t.Context())
 	require.NoError(t, err)
-	var report grantreport.Report
+	var report grantstate.Report
 	require.NoError(t, json.Unmarshal(body, &report))
 	states := map[string]string{}
 	for _, grant := range report.Grants {
@@ -166,7 +166,7 @@ func (s grantServer) requestRenewal(t *testing.T, name string) error {
 	request, err := cert.MakeCSR(pair.PrivateKey, &pair.Leaf.Subject, pair.Leaf.DNSNames, nil)
 	require.NoError(t, err)
 	usage := certificatesv1.UsageServerAuth
-	if certid.AllowsClientAuth(pair.Leaf) {
+	if certs.AllowsClientAuth(pair.Leaf) {
 		usage = certificatesv1.UsageClientAuth
 	}
 	config := rest.AnonymousClientConfig(s.env.Config)

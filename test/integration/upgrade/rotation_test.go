@@ -25,10 +25,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	casecrets "github.com/pinnace-io/pinnace/internal/pki/ca/secrets"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const webPKI = "data/pki/authorities/web"

@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/servingcert"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/controllers/servingcertificate"
 )
 
 func TestReleasedServingSecret(t *testing.T) { eachRelease(t, allReleases, testServingSecret) }
@@ -37,7 +37,7 @@ func testServingSecret(t *testing.T, release string) {
 			const dnsName = "api.fixture.svc"
 			now := released.CreationTimestamp.Add(tc.age)
 			client := fake.NewClientset(released.DeepCopy()).CoreV1()
-			controller, err := servingcertificate.New(t.Context(), servingcertificate.Config{
+			controller, err := servingcert.New(t.Context(), servingcert.Config{
 				Secrets: client, Dynamic: dynamicfake.NewSimpleDynamicClient(runtime.NewScheme()),
 				Namespace: released.Namespace, Name: released.Name, Service: "api", ServingNames: []string{dnsName},
 				Clock: clocktesting.NewFakeClock(now),

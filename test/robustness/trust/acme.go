@@ -22,8 +22,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/acmeclient"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -139,7 +139,7 @@ func orderWithACME(r *run) error {
 
 // order gets a certificate, and verifies it with the replica's trust bundle.
 func (r *run) order(a *account, p *replica) error {
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	r.check(err)
 	csr, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{DNSNames: []string{a.name}}, key)
 	r.check(err)

@@ -33,8 +33,8 @@ import (
 	upstreamevent "k8s.io/kubernetes/pkg/registry/core/event"
 	upstreamnamespace "k8s.io/kubernetes/pkg/registry/core/namespace"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 	certificatesstorage "github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest/storage"
 	eventstorage "github.com/pinnace-io/pinnace/pkg/registry/core/event/storage"
 	namespacestorage "github.com/pinnace-io/pinnace/pkg/registry/core/namespace/storage"

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/admission"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
 )
 
 // admitter keeps an object tied to its document when a plugin overwrites the object. Otherwise, an invalid value that the Go type

@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
 )
 
 // Converter is a managedfields.TypeConverter that does not validate typed objects. Create it with New.

@@ -17,8 +17,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/net/http2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 func TestIdleConnectionIsClosed(t *testing.T) {
@@ -86,9 +86,9 @@ func TestGoAwayWaitsForTheEndOfHeaders(t *testing.T) {
 func servingConfig(t *testing.T) *tls.Config {
 	t.Helper()
 	now := time.Now()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "ca", NotBefore: now, NotAfter: now.Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "ca", NotBefore: now, NotAfter: now.Add(time.Hour)})
 	require.NoError(t, err)
-	serving, err := ca.IssueServing(pki.CertificateConfig{Name: "server", NotBefore: now, NotAfter: now.Add(time.Hour)})
+	serving, err := ca.IssueServing(servercerts.CertificateConfig{Name: "server", NotBefore: now, NotAfter: now.Add(time.Hour)})
 	require.NoError(t, err)
 	certificate, err := tls.X509KeyPair(serving.CertPEM, serving.KeyPEM)
 	require.NoError(t, err)

@@ -35,8 +35,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/goaway"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -202,7 +202,7 @@ func dumpResponse(t *testing.T, config *rest.Config, path string) string {
 func TestAggregatorConnectionStaysOpen(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "proxies", NotBefore: now.Add(-time.Minute), NotAfter: now.Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "proxies", NotBefore: now.Add(-time.Minute), NotAfter: now.Add(time.Hour)})
 	require.NoError(t, err)
 	proxy, err := ca.IssueClient("aggregator", nil, time.Hour)
 	require.NoError(t, err)
@@ -256,7 +256,7 @@ func TestAggregatorConnectionStaysOpen(t *testing.T) {
 }
 
 // newRoot creates a root CA and reissues the given CA's certificate as an intermediate under that root. It returns both.
-func newRoot(t *testing.T, ca pki.KeyPair) (root dynamiccertificates.CAContentProvider, intermediate []byte) {
+func newRoot(t *testing.T, ca servercerts.KeyPair) (root dynamiccertificates.CAContentProvider, intermediate []byte) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)

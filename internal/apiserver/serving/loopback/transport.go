@@ -15,8 +15,6 @@ import (
 
 	"k8s.io/apiserver/pkg/endpoints/request"
 	genericapiserver "k8s.io/apiserver/pkg/server"
-
-	"github.com/pinnace-io/pinnace/internal/apiserver/workerpool"
 )
 
 // Router decides which loopback requests are served in process. The zero value sends all of them over the network.
@@ -30,7 +28,7 @@ type Router struct {
 type server struct {
 	handler http.Handler
 	timeout time.Duration
-	workers workerpool.Pool
+	workers workerPool
 	// inFlight counts the requests that shutdown waits for.
 	inFlight interface {
 		Add(delta int) error
@@ -41,7 +39,7 @@ type server struct {
 // Attach enables in-process serving. Pass it the same handler that is passed to DefaultBuildHandlerChain.
 func (r *Router) Attach(handler http.Handler, config *genericapiserver.Config) {
 	r.server.Store(&server{
-		handler: buildChain(handler, config), timeout: config.RequestTimeout, workers: make(workerpool.Pool), inFlight: config.NonLongRunningRequestWaitGroup,
+		handler: buildChain(handler, config), timeout: config.RequestTimeout, workers: make(workerPool), inFlight: config.NonLongRunningRequestWaitGroup,
 	})
 }
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/filters"
 	"github.com/pinnace-io/pinnace/internal/apiserver/itemcount"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 const (
@@ -129,5 +129,5 @@ func tooLarge(format string, args ...any) error {
 // neverFits returns the error for something that needs more memory than the server would ever give it.
 func neverFits(what string, need, allowed int64) error {
 	return tooLarge("%s needs an estimated %d MiB, and %s allows %d MiB. Send fewer items, or raise the limit",
-		what, need>>20, gctuner.DescribeLimit(), allowed>>20)
+		what, need>>20, memory.DescribeLimit(), allowed>>20)
 }

@@ -27,7 +27,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/itemcount"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -93,7 +93,7 @@ func TestItemLimitWithoutMemoryLimit(t *testing.T) {
 		want      int
 	}{
 		"too many":                 {g, ada, runtime.ContentTypeJSON, tooMany, http.StatusRequestEntityTooLarge},
-		"from the server itself":   {g, serveruser.Info(), runtime.ContentTypeJSON, tooMany, http.StatusOK},
+		"from the server itself":   {g, requestctx.ServerUser(), runtime.ContentTypeJSON, tooMany, http.StatusOK},
 		"a higher limit on bytes":  {&Guard{Items: counter, MaxBodyBytes: 2 * maxBodyBytes}, ada, runtime.ContentTypeJSON, tooMany, http.StatusOK},
 		"too long for the handler": {g, ada, runtime.ContentTypeJSON, bytes.Repeat(tooMany, 7), http.StatusOK},
 		"commas in YAML text":      {g, ada, runtime.ContentTypeYAML, append([]byte("a: |\n  "), tooMany...), http.StatusOK},

@@ -17,8 +17,8 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 const (
@@ -41,7 +41,7 @@ const (
 	storeWatchesShare = whole * 2 / 5
 )
 
-func shareOf(bytes int64) int64 { return max(bytes/max(gctuner.Limit()/whole, 1), 1) }
+func shareOf(bytes int64) int64 { return max(bytes/max(memory.Limit()/whole, 1), 1) }
 
 // account tracks the memory that one user's requests and watches use.
 type account struct {
@@ -110,7 +110,7 @@ func (g *Guard) Filter(next http.Handler, s runtime.NegotiatedSerializer) http.H
 		case g.memory != nil:
 			g.serveWithinLimit(w, r, info, next, s)
 			return
-		case hasBody(r) && !serveruser.In(r.Context()):
+		case hasBody(r) && !requestctx.HasServerUser(r.Context()):
 			r = r.WithContext(r.Context())
 			if err := g.admitBody(r, nil); err != nil {
 				refuse(w, r, err, s)
@@ -131,11 +131,11 @@ func refuse(w http.ResponseWriter, r *http.Request, err error, s runtime.Negotia
 
 func (g *Guard) serveWithinLimit(w http.ResponseWriter, r *http.Request, info *request.RequestInfo, next http.Handler, s runtime.NegotiatedSerializer) {
 	user, hasUser := request.UserFrom(r.Context())
-	if !hasUser || (serveruser.Is(user) && r.Method == http.MethodGet) {
+	if !hasUser || (requestctx.IsServerUser(user) && r.Method == http.MethodGet) {
 		next.ServeHTTP(w, r)
 		return
 	}
-	state := &requestState{info: info, items: reservation{guard: g, own: serveruser.Is(user)}}
+	state := &requestState{info: info, items: reservation{guard: g, own: requestctx.IsServerUser(user)}}
 	// The server's requests do not use the budget of clients, because a request that is in flight may be waiting for them. For the
 	// same reason, each resource has a budget of its own.
 	owner := accountName{user: user.GetName()}
@@ -220,7 +220,7 @@ func (g *Guard) admitRequest(r *http.Request, info *request.RequestInfo, user *a
 		budgets = []*semaphore.Weighted{user.storeReads, g.storeReads}
 	}
 	release, err = acquire(r.Context(), copies*size, budgets...)
-	return min(copies*size, gctuner.Limit()/whole*userRequestsShare), release, err
+	return min(copies*size, memory.Limit()/whole*userRequestsShare), release, err
 }
 
 // acquire waits until it can reserve size bytes, or at most a user's whole share, from each of the memory budgets.
@@ -243,5 +243,5 @@ func acquire(ctx context.Context, size int64, budgets ...*semaphore.Weighted) (r
 }
 
 func tooManyRequests() error {
-	return apierrors.NewTooManyRequests("too many concurrent requests for large objects to stay within "+gctuner.DescribeLimit(), 1)
+	return apierrors.NewTooManyRequests("too many concurrent requests for large objects to stay within "+memory.DescribeLimit(), 1)
 }

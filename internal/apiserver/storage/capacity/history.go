@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/cacher/store"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // minCapacity is the smallest number of events that k8s.io/apiserver allocates for a watch cache's history.
@@ -102,7 +102,7 @@ func field(pointer reflect.Value, name string) reflect.Value {
 }
 
 func eventSizeAndVersion(event reflect.Value) (size int64, version uint64) {
-	return objectBytes + heapsize.Referenced(field(event, "Object")) + heapsize.Referenced(field(event, "PrevObject")), field(event, "ResourceVersion").Uint()
+	return objectBytes + memory.ReferencedSize(field(event, "Object")) + memory.ReferencedSize(field(event, "PrevObject")), field(event, "ResourceVersion").Uint()
 }
 
 // trim drops the oldest events until the remaining ones fit in maxBytes, in the same way as the watch cache drops events from a
@@ -141,7 +141,7 @@ func (h *history) trim(maxBytes int64) {
 // largestObject returns the size of the largest object in the watch cache.
 func (h *history) largestObject() (largest int64) {
 	for _, element := range h.snapshots.List() {
-		largest = max(largest, heapsize.Of(element.(*store.Element).Object))
+		largest = max(largest, memory.SizeOf(element.(*store.Element).Object))
 	}
 	return largest
 }

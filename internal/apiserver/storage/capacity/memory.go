@@ -13,7 +13,7 @@ import (
 	"k8s.io/component-base/metrics"
 	"k8s.io/component-base/metrics/legacyregistry"
 
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // These thresholds are percentages of the Go memory limit. Above trimPercent, watch cache histories are trimmed. The other three
@@ -43,11 +43,11 @@ var registerMemoryMetric = sync.OnceFunc(func() {
 		Help:           "Memory in use as a fraction of the amount at which the server refuses new objects. 0 without a memory limit.",
 		StabilityLevel: metrics.ALPHA,
 	}, func() float64 {
-		if !gctuner.EnforcesLimit() {
+		if !memory.EnforcesLimit() {
 			return 0
 		}
-		memory := gctuner.ReadMemory()
-		return float64(memory.Live) / float64(max(memory.Limit/100*ordinaryPercent, 1))
+		status := memory.ReadStatus()
+		return float64(status.Live) / float64(max(status.Limit/100*ordinaryPercent, 1))
 	}))
 })
 
@@ -72,16 +72,16 @@ func (m *memorySource) remove(s *guardedStorage) {
 }
 
 func (m *memorySource) read(context.Context) (reading, bool) {
-	memory := gctuner.ReadMemory()
-	percent := max(memory.Limit/100, 1)
-	if memory.Live > trimPercent*percent {
-		m.trim(memory.Limit)
+	status := memory.ReadStatus()
+	percent := max(status.Limit/100, 1)
+	if status.Live > trimPercent*percent {
+		m.trim(status.Limit)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	stale := m.collections == memory.Collections
-	m.collections = memory.Collections
-	return reading{used: memory.Live, stale: stale, ceilings: [numPriorities]int64{
+	stale := m.collections == status.Collections
+	m.collections = status.Collections
+	return reading{used: status.Live, stale: stale, ceilings: [numPriorities]int64{
 		ordinary: ordinaryPercent * percent, maintenance: maintenancePercent * percent, essential: essentialPercent * percent,
 	}}, true
 }
@@ -104,13 +104,13 @@ func (m *memorySource) remeasure() {
 }
 
 func (m *memorySource) reclaim(context.Context) {
-	m.trim(gctuner.ReadMemory().Limit)
+	m.trim(memory.ReadStatus().Limit)
 	runtime.GC()
 }
 
 func (m *memorySource) refusal(used, ceiling int64) error {
 	return insufficientStorage("not enough memory: %d MiB are in use, and %s allows %d MiB for this request. "+
-		"Delete objects, close watches, or raise the limit", used>>20, gctuner.DescribeLimit(), ceiling>>20)
+		"Delete objects, close watches, or raise the limit", used>>20, memory.DescribeLimit(), ceiling>>20)
 }
 
 // Run trims the event histories of the watch caches until ctx is done. Trimming during requests would not be enough, because

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // MemoryLimit returns the limit that the Guard enforces, or math.MaxInt64.
@@ -22,7 +22,7 @@ func (g *Guard) MemoryLimit() int64 {
 	if g.memory == nil {
 		return math.MaxInt64
 	}
-	return gctuner.Limit()
+	return memory.Limit()
 }
 
 // ObserveStore records the memory of an object in an author's store. The size 0 only declares that there is such a store.
@@ -65,7 +65,7 @@ func (g *Guard) WatchReservation(ctx context.Context) (set func(bytes int64) err
 			return tooManyWatches()
 		case !g.storeWatches.TryAcquire(more):
 			state.account.watches.Release(more)
-			return apierrors.NewTooManyRequests("too many watches of large objects to stay within "+gctuner.DescribeLimit(), 0)
+			return apierrors.NewTooManyRequests("too many watches of large objects to stay within "+memory.DescribeLimit(), 0)
 		}
 		reserved = share
 		return nil

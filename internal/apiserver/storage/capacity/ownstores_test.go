@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -37,7 +37,7 @@ func TestStoreObjectBytes(t *testing.T) {
 func TestServerDeletesFewLargeObjectsAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &Guard{memory: &meter{}, ownDeletes: semaphore.NewWeighted(userRequestsShare)}
-		g.ObserveStore(schema.GroupResource{Resource: "reports"}, gctuner.Limit()/120)
+		g.ObserveStore(schema.GroupResource{Resource: "reports"}, memory.Limit()/120)
 		admit := func(verb string) (func(), error) {
 			return g.admitOwnRequest(t.Context(), &request.RequestInfo{Resource: "reports", Verb: verb})
 		}
@@ -59,7 +59,7 @@ func TestServerDeletesFewLargeObjectsAtOnce(t *testing.T) {
 func TestReadsPassBlockedWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &Guard{memory: &meter{}, requests: semaphore.NewWeighted(requestsShare), storeReads: semaphore.NewWeighted(requestsShare)}
-		g.ObserveStore(schema.GroupResource{Resource: "reports"}, gctuner.Limit()/40)
+		g.ObserveStore(schema.GroupResource{Resource: "reports"}, memory.Limit()/40)
 		user := (&accounts{byName: map[accountName]*account{}}).open(accountName{user: "ada"})
 		for _, method := range []string{http.MethodPatch, http.MethodGet} {
 			_, _, err := g.admitRequest(&http.Request{Method: method}, &request.RequestInfo{Resource: "reports"}, user)
@@ -73,7 +73,7 @@ func TestWatchesOfAllUsersShareABudget(t *testing.T) {
 	watchOf := func(user string) func(int64) error {
 		return g.WatchReservation(context.WithValue(t.Context(), requestKey{}, &requestState{account: g.accounts.open(accountName{user: user})}))
 	}
-	large, first := gctuner.Limit()/9, watchOf("ada")
+	large, first := memory.Limit()/9, watchOf("ada")
 	wantRefusal := func(user string) {
 		t.Helper()
 		if err := watchOf(user)(large); !apierrors.IsTooManyRequests(err) {

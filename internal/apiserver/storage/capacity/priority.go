@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // priority ranks requests when space is low. The lowest priority is rejected first. Users who can only edit objects never get the
@@ -37,7 +37,7 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	}
 	traits := storagetraits.Of(obj)
 	selects := func(rule func(storagetraits.Write) bool) bool {
-		return rule != nil && rule(storagetraits.Write{Object: obj, Old: old, Subresource: subresource, ByServer: serveruser.In(ctx)})
+		return rule != nil && rule(storagetraits.Write{Object: obj, Old: old, Subresource: subresource, ByServer: requestctx.HasServerUser(ctx)})
 	}
 	if selects(traits.Essential) {
 		return essential
@@ -52,11 +52,11 @@ func priorityOf(ctx context.Context, obj, old runtime.Object) priority {
 	if object, ok := old.(metav1.Object); ok { // ignore the resource version, which the storage has cleared in obj
 		object.SetResourceVersion("")
 	}
-	size, oldSize := heapsize.Of(obj), heapsize.Of(old)
+	size, oldSize := memory.SizeOf(obj), memory.SizeOf(old)
 	// Give cleanup a higher priority than ordinary writes. Cleanup includes updates that shrink an object (removing a finalizer
 	// or an owner), and updates by the server that keep its size (clearing blockOwnerDeletion).
 	deletes := verb == "delete" || verb == "deletecollection"
-	serverKeepsSize := size == oldSize && serveruser.In(ctx)
+	serverKeepsSize := size == oldSize && requestctx.HasServerUser(ctx)
 	if deletes || size < oldSize || serverKeepsSize {
 		return maintenance
 	}

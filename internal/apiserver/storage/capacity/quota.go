@@ -12,7 +12,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/pkg/etcd"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // These limits are percentages of the Go memory limit. maxStoredPercent leaves enough to update any object while memory is full.
@@ -21,7 +21,7 @@ const (
 // unreservedBytes is the estimated memory that a request may use without reserving it.
 const unreservedBytes = 256 << 10
 
-func percentOfLimit(percent int64) int64 { return gctuner.Limit() / 100 * percent }
+func percentOfLimit(percent int64) int64 { return memory.Limit() / 100 * percent }
 
 // reservation is the memory of one request for its items. Their number is known only once the request has been admitted for its
 // bytes, so they have budgets of their own: requests that hold a part of one budget and wait for more of it would deadlock.

@@ -18,9 +18,8 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // responseFormat describes what the encoding of a response holds in memory.
@@ -50,7 +49,7 @@ func (s *guardedStorage) GetList(ctx context.Context, key string, opts storage.L
 		return s.Interface.GetList(ctx, key, opts, list)
 	}
 	if !s.cached && opts.Recursive {
-		opts.Predicate.Limit = min(opts.Predicate.Limit, gctuner.Limit()/pageShare/max(s.largestSize.Load(), 1)+1)
+		opts.Predicate.Limit = min(opts.Predicate.Limit, memory.Limit()/pageShare/max(s.largestSize.Load(), 1)+1)
 	}
 	for {
 		op := &operation{Context: ctx, isList: opts.Recursive}
@@ -114,8 +113,8 @@ func (g *Guard) ReserveResponse(ctx context.Context, list runtime.Object) error 
 
 // listCost estimates the memory to encode a list. It stops once the list cannot fit.
 func (g *Guard) listCost(ctx context.Context, list runtime.Object, state *requestState) (int64, error) {
-	format, limit := state.format(), gctuner.Limit()
-	if rough := bufferCopies * heapsize.Of(list); !format.indented && rough <= limit/roughShare {
+	format, limit := state.format(), memory.Limit()
+	if rough := bufferCopies * memory.SizeOf(list); !format.indented && rough <= limit/roughShare {
 		return rough, nil
 	}
 	var size int64
@@ -161,7 +160,7 @@ func (anyConversion) AllowsMediaTypeTransform(_, _ string, target *schema.GroupV
 // so the caller must pass a copy.
 func preferCompact(r *http.Request) {
 	query := r.URL.Query()
-	if memory := gctuner.ReadMemory(); query.Get("pretty") == "" && memory.Live > memory.Limit/5 {
+	if status := memory.ReadStatus(); query.Get("pretty") == "" && status.Live > status.Limit/5 {
 		query.Set("pretty", "false")
 		r.URL = new(*r.URL)
 		r.URL.RawQuery = query.Encode()

@@ -23,10 +23,9 @@ import (
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/itemcount"
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // maxEventBytes is the maximum size of one Event when a memory limit is set. Events have no watch cache, so each
@@ -87,7 +86,7 @@ func New(config Config) *Guard {
 	if config.Reclaim && !config.Embedded {
 		g.disk.minPause = externalPause
 	}
-	if gctuner.EnforcesLimit() {
+	if memory.EnforcesLimit() {
 		g.memory = &meter{source: &g.heap, retryPeriod: readPeriod / 4}
 		g.trimsHistory = mayTrimHistory()
 		g.ownDeletes = semaphore.NewWeighted(userRequestsShare)
@@ -206,7 +205,7 @@ func (s *guardedStorage) admitStored(ctx context.Context, object runtime.Object)
 		return nil
 	}
 	var cost int64
-	if updates := state.info.Verb == "update" || state.info.Verb == "patch"; updates && heapsize.Of(object) > uncountedBytes {
+	if updates := state.info.Verb == "update" || state.info.Verb == "patch"; updates && memory.SizeOf(object) > uncountedBytes {
 		count, err := s.guard.countObject(object)
 		if err != nil {
 			return err
@@ -280,7 +279,7 @@ func (s *guardedStorage) TransformFromStorage(ctx context.Context, data []byte, 
 		// A list that is not served by the watch cache holds its own copy of each object.
 		if op, ok := ctx.Value(operationKey{}).(*operation); ok && op.isList {
 			size, p := 2*int64(len(data)), maintenance
-			if serveruser.In(ctx) { // revoking a certificate can require listing all IssuedCertificates
+			if requestctx.HasServerUser(ctx) { // revoking a certificate can require listing all IssuedCertificates
 				p = essential
 			}
 			if err := memory.admit(ctx, size, p); err != nil {
@@ -314,7 +313,7 @@ func (s *guardedStorage) remeasure() {
 	if largest = max(largest, s.history.largestObject()); largest > s.largestSize.Load()/2 {
 		return
 	}
-	s.history.trim(gctuner.Limit() / historyShare)
+	s.history.trim(memory.Limit() / historyShare)
 	s.largestSize.Store(max(largest, s.history.largestEvent()))
 	s.observe(s.recentMaxSize.Load())
 }
@@ -322,9 +321,9 @@ func (s *guardedStorage) remeasure() {
 // reserve reserves etcd space and memory for a write. The data argument is the encoded object.
 func (s *guardedStorage) reserve(op *operation, data []byte) error {
 	size := int64(len(data))
-	if memory := s.guard.memory; memory != nil {
+	if heap := s.guard.memory; heap != nil {
 		if op.hasTTL && size > maxEventBytes && priorityOf(op, op.obj, op.old) == ordinary {
-			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxEventBytes>>10, gctuner.DescribeLimit()))
+			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxEventBytes>>10, memory.DescribeLimit()))
 		}
 		// Patches can grow an object beyond what one body may have.
 		count := s.guard.Items.Stored(data)
@@ -332,8 +331,8 @@ func (s *guardedStorage) reserve(op *operation, data []byte) error {
 			return neverFits("an update of this object", cost, allowed)
 		}
 		// The watch cache and a controller may each keep a copy.
-		need := 2 * (heapsize.Of(op.obj) + objectBytes)
-		if _, err := op.admit(memory, need); err != nil {
+		need := 2 * (memory.SizeOf(op.obj) + objectBytes)
+		if _, err := op.admit(heap, need); err != nil {
 			return err
 		}
 		op.memory = need
@@ -351,7 +350,7 @@ func (s *guardedStorage) reserve(op *operation, data []byte) error {
 
 // isUsersGrowth reports whether a write is by a user, and adds data.
 func isUsersGrowth(op *operation) bool {
-	return !serveruser.In(op) && priorityOf(op, op.obj, op.old) == ordinary
+	return !requestctx.HasServerUser(op) && priorityOf(op, op.obj, op.old) == ordinary
 }
 
 // admit reserves size bytes. It computes the write's priority only if space is low.

@@ -15,8 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/process/gctuner"
-	"github.com/pinnace-io/pinnace/internal/process/heapsize"
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 const (
@@ -65,7 +64,7 @@ func (g *Guard) admitWatch(r *http.Request, user *account) (release func(), _ er
 
 func tooManyWatches() *apierrors.StatusError {
 	return apierrors.NewTooManyRequests(fmt.Sprintf("too many watches: those of one user may take %d%% of %s. Close watches, or raise the limit",
-		100*userWatchesShare/whole, gctuner.DescribeLimit()), 0)
+		100*userWatchesShare/whole, memory.DescribeLimit()), 0)
 }
 
 // Watch implements storage.Interface. If the resource has large objects or no watch cache, a watch counts as a request in
@@ -81,7 +80,7 @@ func (s *guardedStorage) Watch(ctx context.Context, key string, opts storage.Lis
 	}
 	initial := initialCopies * largest
 	if !s.cached {
-		initial = gctuner.Limit()/pageShare + uncachedCopies*largest
+		initial = memory.Limit()/pageShare + uncachedCopies*largest
 	}
 	release, err := acquire(ctx, initial, state.account.requests, s.guard.requests)
 	if err != nil {
@@ -151,7 +150,7 @@ func (w *largeWatch) forward(ctx context.Context, source <-chan watch.Event) {
 			var stalled <-chan time.Time
 			if _, shared := event.Object.(runtime.CacheableObject); !shared {
 				stalled = time.After(stallTimeout)
-				if ok = w.reserve(eventCopies * heapsize.Of(event.Object)); !ok {
+				if ok = w.reserve(eventCopies * memory.SizeOf(event.Object)); !ok {
 					event = watch.Event{Type: watch.Error, Object: &tooManyWatches().ErrStatus}
 				}
 			}

@@ -16,11 +16,11 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/etcd"
 )
 
 func TestPair(t *testing.T) {
@@ -81,9 +81,9 @@ func startDatabase(t *testing.T) Database {
 
 func newRing(t *testing.T) keyring.Ring {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("ca", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("ca", time.Now(), 0), key)
 	require.NoError(t, err)
 	ring, err := keyring.New(ca.Chain, key)
 	require.NoError(t, err)

@@ -17,8 +17,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/process/progress"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/progress"
 )
 
 // DataDir is the ClaimStore of a standalone server. The caller must have locked the directory.

@@ -19,12 +19,12 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 	pkifake "github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
 )
 
@@ -46,11 +46,11 @@ func (f *fixture) Update(ctx context.Context, authority string, ring keyring.Rin
 	return f.Refresh(ctx)
 }
 
-func newRing(t *testing.T, name string, issuer *certgen.CA) keyring.Ring {
+func newRing(t *testing.T, name string, issuer *certs.CA) keyring.Ring {
 	t.Helper()
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot(name+"-ca", begin, 1), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot(name+"-ca", begin, 1), key)
 	require.NoError(t, err)
 	if issuer != nil {
 		certificate, err := issuer.Issue(ca.Certificate(), key.Public(), nil)

@@ -25,13 +25,12 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -77,7 +76,7 @@ func (i Intermediates) change(ctx context.Context, name string, derive func(Auth
 		if err := authority.CheckSuspended(); err != nil {
 			return err
 		}
-		if next, err = derive(authority); errors.Is(err, certgen.ErrKeyUnavailable) {
+		if next, err = derive(authority); errors.Is(err, certs.ErrKeyUnavailable) {
 			return err
 		} else if err != nil {
 			return apierrors.NewBadRequest(err.Error())
@@ -96,9 +95,9 @@ func (i Intermediates) change(ctx context.Context, name string, derive func(Auth
 func (i Intermediates) csr(ctx context.Context, name string, query url.Values, _ []byte) ([]byte, error) {
 	options := CSROptions{NewKey: query.Get("newKey") == "true"}
 	if text := query.Get("keyType"); text != "" {
-		options.KeyType, _ = certgen.ParseKeyType(text)
-		if !slices.Contains(certgen.KeyTypeNames(), text) {
-			return nil, apierrors.NewBadRequest(fmt.Sprintf("keyType must be one of %q", certgen.KeyTypeNames()))
+		options.KeyType, _ = certs.ParseKeyType(text)
+		if !slices.Contains(certs.KeyTypeNames(), text) {
+			return nil, apierrors.NewBadRequest(fmt.Sprintf("keyType must be one of %q", certs.KeyTypeNames()))
 		}
 	}
 	if text := query.Get("subject"); text != "" {
@@ -113,7 +112,7 @@ func (i Intermediates) csr(ctx context.Context, name string, query url.Values, _
 	ring, err := i.change(ctx, name, func(authority Authority) (_ keyring.Ring, err error) {
 		if key := authority.Config.ExternalKey; key != nil && !authority.FromFiles() {
 			if options.External, err = i.Programs.Open(ctx, key.Program, key.Name); err != nil {
-				return keyring.Ring{}, fmt.Errorf("%w: %w", certgen.ErrKeyUnavailable, err)
+				return keyring.Ring{}, fmt.Errorf("%w: %w", certs.ErrKeyUnavailable, err)
 			}
 		}
 		return authority.Requested(options)
@@ -167,7 +166,7 @@ func (i Intermediates) importChain(ctx context.Context, name string, query url.V
 		}
 	}
 	i.warnAboutConsequences(ctx, before, key)
-	root := certid.Key(key.Root())
+	root := certs.KeyID(key.Root())
 	audit.AddAuditAnnotations(ctx, "pki.pinnace.dev/key-id", id, "pki.pinnace.dev/root-key-id", root)
 	klog.FromContext(ctx).Info("Imported the certificate of a CA key", "authority", name, "key", id, "rootKey", root)
 	return userfile.EncodeCertificates(key.Chain...), nil
@@ -178,7 +177,7 @@ func (i Intermediates) warnAboutConsequences(ctx context.Context, before Authori
 	if previous, known := before.Ring.Key(key.ID()); known && key.NotAfter().Before(previous.NotAfter()) {
 		warning.AddWarning(ctx, "", fmt.Sprintf("this certificate shortens the CA from %s to %s", formatTime(previous.NotAfter()), formatTime(key.NotAfter())))
 	}
-	isSameRoot := func(root *x509.Certificate) bool { return certid.Key(root) == certid.Key(key.Root()) }
+	isSameRoot := func(root *x509.Certificate) bool { return certs.KeyID(root) == certs.KeyID(key.Root()) }
 	if slices.ContainsFunc(before.Ring.Roots(), isSameRoot) {
 		return
 	}

@@ -8,15 +8,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 )
 
 // WithFiles returns the key ring in which the CA from the configured files signs. The previous key becomes Retiring.
 // The revision is unchanged if that CA signs already, or if its files may just be outdated: a retired key never comes
 // back, and a Retiring one does not at startup.
-func (a Authority) WithFiles(ca certgen.CA, atStartup bool, now time.Time) keyring.Ring {
+func (a Authority) WithFiles(ca certs.CA, atStartup bool, now time.Time) keyring.Ring {
 	// Complete the chain as loading ca.crt would. That also keeps the root in the trust bundle.
 	chain, _, err := userfile.OrderChain(slices.Concat(ca.Chain, a.knownIssuers()), ca.Signer)
 	if err == nil && len(chain) > len(ca.Chain) {

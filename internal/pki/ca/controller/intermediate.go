@@ -16,23 +16,22 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // CSROptions selects the key and the subject of a CSR. The zero value repeats the last CSR, or else uses the defaults.
 type CSROptions struct {
 	// Subject is a name in DER form.
 	Subject []byte
-	KeyType certgen.KeyType
+	KeyType certs.KeyType
 	// NewKey discards the key of an earlier CSR.
 	NewKey bool
 	// External is the configured external key, or nil.
-	External *certgen.ExternalKey
+	External *certs.ExternalKey
 }
 
 func (a Authority) checkImportable() error {
@@ -100,24 +99,24 @@ func (a Authority) nextKey(o CSROptions) (crypto.Signer, error) {
 	inTheWay := func() error {
 		return fmt.Errorf("key %s still waits for its certificate; import that, or discard the key with --new-key", last.ID())
 	}
-	switch hasType := o.KeyType != (certgen.KeyType{}); {
+	switch hasType := o.KeyType != (certs.KeyType{}); {
 	case o.External != nil && hasType:
 		return nil, errors.New("the key is in a device, so its type cannot be chosen here")
 	case o.External != nil && last != nil && last.ID() != (&keyring.Request{Signer: o.External}).ID():
 		return nil, inTheWay()
 	case o.External != nil:
 		return o.External, nil
-	case last != nil && hasType && certgen.KeyTypeOf(last.Signer.Public()) != o.KeyType:
+	case last != nil && hasType && certs.KeyTypeOf(last.Signer.Public()) != o.KeyType:
 		return nil, inTheWay()
 	case last != nil:
 		return last.Signer, nil
 	case !hasType && a.Ring.Active().IsIntermediate():
-		return certgen.KeyTypeOf(a.Ring.Active().Certificate().PublicKey).Generate()
+		return certs.KeyTypeOf(a.Ring.Active().Certificate().PublicKey).Generate()
 	}
 	return cmp.Or(o.KeyType, a.keyType()).Generate()
 }
 
-func isExternal(key crypto.Signer) bool { return certgen.CA{Signer: key}.External() != nil }
+func isExternal(key crypto.Signer) bool { return certs.CA{Signer: key}.External() != nil }
 
 // caExtensions requests CA:TRUE, and the key usages digitalSignature, keyCertSign and cRLSign.
 func caExtensions() []pkix.Extension {
@@ -174,7 +173,7 @@ func (a Authority) Imported(certificates []*x509.Certificate, publishFor *time.D
 func (a Authority) keyFor(certificates []*x509.Certificate) (keyring.Key, error) {
 	request := a.Ring.Request
 	has := func(id string) bool {
-		return slices.ContainsFunc(certificates, func(c *x509.Certificate) bool { return certid.Key(c) == id })
+		return slices.ContainsFunc(certificates, func(c *x509.Certificate) bool { return certs.KeyID(c) == id })
 	}
 	if request != nil && has(request.ID()) {
 		key, known := a.Ring.Key(request.ID())
@@ -185,10 +184,10 @@ func (a Authority) keyFor(certificates []*x509.Certificate) (keyring.Key, error)
 		return key, nil
 	}
 	lowest := userfile.Lowest(certificates)
-	if key, known := a.Ring.Key(certid.Key(lowest)); known && key.Source != "" && key.Phase != keyring.Retiring {
+	if key, known := a.Ring.Key(certs.KeyID(lowest)); known && key.Source != "" && key.Phase != keyring.Retiring {
 		return key, nil
 	}
-	what := fmt.Sprintf("certificate %q is for key %s", certrecords.Name(lowest.RawSubject), certid.Key(lowest))
+	what := fmt.Sprintf("certificate %q is for key %s", certrecords.Name(lowest.RawSubject), certs.KeyID(lowest))
 	if request == nil {
 		return keyring.Key{}, fmt.Errorf(`wrong key: %s, but CA %s waits for no certificate; run "pinnace ca csr %[2]s" first`, what, a.Name)
 	}

@@ -18,9 +18,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -33,7 +33,7 @@ func (f *fixture) post(t *testing.T, target string, body []byte) ([]byte, error)
 }
 
 // certify requests a CSR, and returns a function that issues certificates for it.
-func (f *fixture) certify(t *testing.T, root certgen.CA, query string) func(edit func(*x509.Certificate)) []byte {
+func (f *fixture) certify(t *testing.T, root certs.CA, query string) func(edit func(*x509.Certificate)) []byte {
 	t.Helper()
 	response, err := f.post(t, "csr?"+query, nil)
 	require.NoError(t, err)
@@ -42,7 +42,7 @@ func (f *fixture) certify(t *testing.T, root certgen.CA, query string) func(edit
 	require.NoError(t, err)
 	return func(edit func(*x509.Certificate)) []byte {
 		template := &x509.Certificate{
-			RawSubject: csr.RawSubject, IsCA: true, KeyUsage: certgen.RootKeyUsage, NotBefore: begin, NotAfter: begin.Add(100 * day),
+			RawSubject: csr.RawSubject, IsCA: true, KeyUsage: certs.RootKeyUsage, NotBefore: begin, NotAfter: begin.Add(100 * day),
 		}
 		edit(template)
 		certificate, err := root.Issue(template, csr.PublicKey, nil)
@@ -133,13 +133,13 @@ func TestWithFiles(t *testing.T) {
 	root := newRing(t, "root", nil).Active().CA
 	a := Authority{Ring: newRing(t, "first", &root)}
 	first, second := a.Ring.Active().CA, newRing(t, "second", &root).Active().CA
-	withoutRoot := certgen.CA{Chain: second.Chain[:1], Signer: second.Signer}
+	withoutRoot := certs.CA{Chain: second.Chain[:1], Signer: second.Signer}
 	for _, step := range []struct {
 		name      string
-		files     certgen.CA
+		files     certs.CA
 		atStartup bool
 		revision  int64
-		active    certgen.CA
+		active    certs.CA
 	}{
 		{"unchanged", first, true, 0, first},
 		{"a new key", withoutRoot, true, 1, second},
@@ -167,13 +167,13 @@ func TestAnotherKeyIdentifierWaitsUntilTheCertificateIsDue(t *testing.T) {
 	certify := func(identifier string, lifetime time.Duration) keyring.Key {
 		template := &x509.Certificate{
 			Subject: pkix.Name{CommonName: "Issuing"}, SubjectKeyId: []byte(identifier), IsCA: true, BasicConstraintsValid: true,
-			KeyUsage: certgen.RootKeyUsage, NotBefore: begin, NotAfter: begin.Add(lifetime),
+			KeyUsage: certs.RootKeyUsage, NotBefore: begin, NotAfter: begin.Add(lifetime),
 		}
 		der, err := x509.CreateCertificate(rand.Reader, template, root.Root(), key.Public(), root.Signer)
 		require.NoError(t, err)
 		certificate, err := x509.ParseCertificate(der)
 		require.NoError(t, err)
-		return keyring.Key{CA: certgen.CA{Chain: []*x509.Certificate{certificate, root.Root()}, Signer: key}, Phase: keyring.Active}
+		return keyring.Key{CA: certs.CA{Chain: []*x509.Certificate{certificate, root.Root()}, Signer: key}, Phase: keyring.Active}
 	}
 	a := Authority{Ring: keyring.Ring{Keys: []keyring.Key{certify("old", 100*day)}}}
 	for elapsed, want := range map[time.Duration]bool{79 * day: false, 80 * day: true, 101 * day: true} {

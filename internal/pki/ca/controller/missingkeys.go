@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -43,7 +43,7 @@ func (r rotation) missingKeys(ctx context.Context, allCAs []Authority) []pkiv1al
 // isRootKey reports whether the key belongs to a self-signed root CA. Replacing such a key invalidates its certificates.
 func isRootKey(key pkiv1alpha1.AuthorityKey) bool {
 	roots, _, err := userfile.Certificates([]byte(key.Root))
-	return err == nil && certid.Key(roots[0]) == key.ID && bytes.Equal(roots[0].RawSubject, roots[0].RawIssuer)
+	return err == nil && certs.KeyID(roots[0]) == key.ID && bytes.Equal(roots[0].RawSubject, roots[0].RawIssuer)
 }
 
 func describeMissing(key pkiv1alpha1.AuthorityKey) string {

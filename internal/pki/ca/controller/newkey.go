@@ -10,9 +10,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 )
 
@@ -64,7 +64,7 @@ func checkSameKey(previous, next keyring.Key, now time.Time) error {
 	before, after := previous.Certificate(), next.Certificate()
 	hasSigned := previous.Phase != keyring.Pending
 	_, due := firstToExpire(previous.Chain)
-	keepsRoot := certid.Key(previous.Root()) == certid.Key(next.Root()) || !userfile.IsSelfSigned(previous.Root())
+	keepsRoot := certs.KeyID(previous.Root()) == certs.KeyID(next.Root()) || !userfile.IsSelfSigned(previous.Root())
 	switch {
 	case hasSigned && (!bytes.Equal(before.RawSubject, after.RawSubject) || !keepsRoot):
 		return errors.New("a new certificate for a key that has signed must keep its subject and root; " +

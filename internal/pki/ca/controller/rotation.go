@@ -12,10 +12,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
 )
 
 const (
@@ -136,14 +136,14 @@ func (r rotation) discardLeaked() (next keyring.Ring, change string, err error) 
 }
 
 // keyType returns the type for a key that the server generates.
-func (a Authority) keyType() certgen.KeyType {
+func (a Authority) keyType() certs.KeyType {
 	if a.Config.KeyAlgorithm == "" {
-		return certgen.KeyTypeOf(a.Ring.Active().Certificate().PublicKey)
+		return certs.KeyTypeOf(a.Ring.Active().Certificate().PublicKey)
 	}
 	algorithms := map[signers.KeyAlgorithm]x509.PublicKeyAlgorithm{
 		signers.RSA: x509.RSA, signers.ECDSA: x509.ECDSA, signers.Ed25519: x509.Ed25519,
 	}
-	return certgen.KeyType{Algorithm: algorithms[a.Config.KeyAlgorithm], Bits: a.Config.KeySize}
+	return certs.KeyType{Algorithm: algorithms[a.Config.KeyAlgorithm], Bits: a.Config.KeySize}
 }
 
 // removalEffectiveAt returns when the last replica stops trusting a removed key, or the zero time if that has passed.

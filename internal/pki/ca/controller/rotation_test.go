@@ -13,8 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 const day = 24 * time.Hour
@@ -23,7 +23,7 @@ var begin = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func requestedRotation(t *testing.T) rotation {
 	t.Helper()
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "web-ca", NotBefore: begin, NotAfter: begin.Add(1000 * day)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -22,9 +22,9 @@ func TestExpiryWarning(t *testing.T) {
 		{90 * day, 71 * day, ""}, {90 * day, 73 * day, "expires at"}, {90 * day, 90 * day, "expired at"},
 		{7300 * day, 6900 * day, ""}, {7300 * day, 7000 * day, `run "pinnace ca csr web"`},
 	} {
-		key, err := certgen.GenerateKey()
+		key, err := certs.GenerateKey()
 		require.NoError(t, err)
-		ca, err := certgen.NewRoot(certgen.RootConfig{CommonName: "Issuing", NotBefore: begin, NotAfter: begin.Add(test.lifetime)}, key)
+		ca, err := certs.NewRoot(certs.RootConfig{CommonName: "Issuing", NotBefore: begin, NotAfter: begin.Add(test.lifetime)}, key)
 		require.NoError(t, err)
 		ring := keyring.Ring{Keys: []keyring.Key{{CA: ca, Phase: keyring.Active, Source: keyring.Imported}}}
 		r := rotation{Authority: Authority{Name: "web", Ring: ring}, object: &pkiv1alpha1.CertificateAuthority{}, now: begin.Add(test.age)}

@@ -18,7 +18,7 @@ import (
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/signername"
+	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -71,7 +71,7 @@ func wantedBundles(authority Authority, allCAs []Authority, stored []certificate
 		belongsToCA := bundle.Name == old.Name
 		// A signer name that is no longer configured may now be served by this CA's wildcard signer (<domain>/*). Clients use the
 		// wildcard's bundles only for a signer that has no bundle, so also publish this CA's roots under the old signer name.
-		servedByWildcard := authority.signs(signername.Wildcard(signer)) && !slices.ContainsFunc(allCAs, func(a Authority) bool { return a.signs(signer) })
+		servedByWildcard := authority.signs(certificates.SignerWildcard(signer)) && !slices.ContainsFunc(allCAs, func(a Authority) bool { return a.signs(signer) })
 		if belongsToCA || servedByWildcard {
 			wanted[bundle.Name] = bundle
 		}

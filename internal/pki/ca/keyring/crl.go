@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // crlBackdate allows for clock skew.
@@ -31,7 +31,7 @@ func (k Key) SignCRL(entries []x509.RevocationListEntry, number int64, now, next
 	}
 	if len(issuer.SubjectKeyId) == 0 {
 		var err error
-		if issuer.SubjectKeyId, err = certid.SubjectKeyID(issuer.PublicKey); err != nil {
+		if issuer.SubjectKeyId, err = certs.SubjectKeyID(issuer.PublicKey); err != nil {
 			return nil, err
 		}
 	}

@@ -14,10 +14,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 const (
@@ -42,7 +42,7 @@ func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
 func (d Dir) HasKey() bool { return datadir.Exists(d.path(keyName)) }
 
 // Load returns the ring, after completing any interrupted Save. The boolean result is false if ca.crt or ca.key is missing or
-// unusable. In that case, pkg/pki generates the files or reports the problem.
+// unusable. In that case, internal/pki/servercerts generates the files or reports the problem.
 func (d Dir) Load(ctx context.Context) (ring Ring, found bool, err error) {
 	if datadir.Exists(d.path(StateName)) {
 		if err := d.withLock(ctx, d.recover); err != nil {
@@ -99,7 +99,7 @@ func (d Dir) recover() error {
 	case datadir.Exists(d.path(certificateName)) || (len(ring.Keys) == 1 && len(ring.Former) == 0):
 		return nil
 	}
-	// Restore the missing ca.crt from the ring. Otherwise pkg/pki would issue a new certificate with the subject that the CA had
+	// Restore the missing ca.crt from the ring. Otherwise internal/pki/servercerts would issue a new certificate with the subject that the CA had
 	// before its first rotation.
 	signer, err := readPEM(d.path(keyName), userfile.PrivateKey)
 	if err == nil {
@@ -134,7 +134,7 @@ func (d Dir) SetAsideIfKeyless(ctx context.Context, now time.Time) (kept []strin
 // OtherKeys returns the Pending and Retiring keys. It returns nil unless the given certificate belongs to the stored Active key.
 func (d Dir) OtherKeys(active *x509.Certificate) ([]Key, error) {
 	state, ring, err := d.readState()
-	if err != nil || state == nil || ring.Active().ID() != certid.Key(active) {
+	if err != nil || state == nil || ring.Active().ID() != certs.KeyID(active) {
 		return nil, err
 	}
 	return slices.DeleteFunc(ring.Keys, func(key Key) bool { return key.Phase == Active }), nil
@@ -191,7 +191,7 @@ func (d Dir) writeCertificates(ring Ring) error {
 	return atomicfile.Write(d.path(certificateName), userfile.EncodeCertificates(certificates...), 0o644)
 }
 
-// withLock calls the given function while holding the directory's lock. pkg/pki and backups take the same lock.
+// withLock calls the given function while holding the directory's lock. internal/pki/servercerts and backups take the same lock.
 func (d Dir) withLock(ctx context.Context, run func() error) error {
 	lock, err := os.OpenFile(d.path(datadir.LockName), os.O_RDWR|os.O_CREATE, datadir.FileMode)
 	if err != nil {

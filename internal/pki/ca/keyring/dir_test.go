@@ -14,16 +14,16 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func newRing(t *testing.T) Ring {
 	t.Helper()
-	key, err := certgen.KeyType{Algorithm: x509.Ed25519}.Generate()
+	key, err := certs.KeyType{Algorithm: x509.Ed25519}.Generate()
 	require.NoError(t, err)
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("test-ca", time.Now(), 1), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("test-ca", time.Now(), 1), key)
 	require.NoError(t, err)
 	ring, err := New(ca.Chain, key)
 	require.NoError(t, err)
@@ -138,7 +138,7 @@ func TestIsGenerated(t *testing.T) {
 	}{
 		"the generated profile": {func(*x509.Certificate) {}, true},
 		"name constraints":      {func(c *x509.Certificate) { c.PermittedDNSDomains = []string{"example.test"} }, false},
-		"exactly 3650 days":     {func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(certgen.RootLifetime) }, false},
+		"exactly 3650 days":     {func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(certs.RootLifetime) }, false},
 		"other key usages":      {func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCertSign }, false},
 	} {
 		template := *generated.Certificate()

@@ -10,9 +10,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
 )
 
 // StateName is the name of the file or Secret key that stores a Ring. It is stored next to the Active certificate and private
@@ -59,7 +58,7 @@ func (r Ring) marshal(withActiveKey bool) ([]byte, error) {
 		stored.StoredKeys = append(stored.StoredKeys, entry)
 	}
 	if r.Request != nil {
-		private, err := certgen.EncodeKey(r.Request.Signer, certgen.PKCS8)
+		private, err := certs.EncodeKey(r.Request.Signer, certs.PKCS8)
 		if err != nil {
 			return nil, err
 		}
@@ -127,7 +126,7 @@ func Resolve(state []byte, chain []*x509.Certificate, signer crypto.Signer) (Rin
 		return Ring{}, fmt.Errorf("%s is invalid: %w", StateName, err)
 	}
 	for i, key := range ring.Keys {
-		if key.Phase == Active && key.ID() == certid.Key(chain[0]) {
+		if key.Phase == Active && key.ID() == certs.KeyID(chain[0]) {
 			ring.Keys[i].Chain, ring.Keys[i].Signer = chain, signer
 			return ring, nil
 		}

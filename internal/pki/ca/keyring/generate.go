@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // IsGeneratedName reports whether name is the subject of a generated CA. That subject is "CN=<authority>-ca" for the first key
@@ -34,8 +34,8 @@ func (r Ring) IsGenerated(authority string) bool {
 	const extensions = 3 // key usage, basic constraints and subject key identifier
 	return r.Active().Source == "" && !r.Active().IsIntermediate() &&
 		IsGeneratedName(certificate.Subject, authority) &&
-		certificate.NotAfter.Sub(certificate.NotBefore) == certgen.RootLifetime+certgen.Backdate &&
-		certificate.KeyUsage == certgen.RootKeyUsage && certificate.IsCA && len(certificate.SubjectKeyId) > 0 && len(certificate.Extensions) == extensions
+		certificate.NotAfter.Sub(certificate.NotBefore) == certs.RootLifetime+certs.Backdate &&
+		certificate.KeyUsage == certs.RootKeyUsage && certificate.IsCA && len(certificate.SubjectKeyId) > 0 && len(certificate.Extensions) == extensions
 }
 
 // NextName returns the common name for the CA's next key.
@@ -46,11 +46,11 @@ func (r Ring) NextName(authority string) string {
 // Replaced returns the next revision of the ring, in which a new root replaces all existing keys. The result shares no
 // secret with r.
 func (r Ring) Replaced(authority string, now time.Time) (Ring, error) {
-	return r.ReplacedWith(authority, certgen.KeyTypeOf(r.Active().Certificate().PublicKey), now)
+	return r.ReplacedWith(authority, certs.KeyTypeOf(r.Active().Certificate().PublicKey), now)
 }
 
 // ReplacedWith is like Replaced, for a new key of any type.
-func (r Ring) ReplacedWith(authority string, keyType certgen.KeyType, now time.Time) (Ring, error) {
+func (r Ring) ReplacedWith(authority string, keyType certs.KeyType, now time.Time) (Ring, error) {
 	key, err := r.newRoot(authority, keyType, now)
 	if err != nil {
 		return Ring{}, err
@@ -66,7 +66,7 @@ func (r Ring) Purged(leaked []string) Ring {
 	next := r.keepingOnly(slices.DeleteFunc(slices.Clone(r.Keys), func(key Key) bool {
 		return key.Phase != Active && slices.Contains(leaked, key.ID())
 	}))
-	if r.Request != nil && (certgen.CA{Signer: r.Request.Signer}).External() == nil {
+	if r.Request != nil && (certs.CA{Signer: r.Request.Signer}).External() == nil {
 		next.Request = nil
 	}
 	return next
@@ -87,19 +87,19 @@ func (r Ring) keepingOnly(keys []Key) Ring {
 
 // Staged returns the next revision of the ring, with a new Pending key that has the type and constraints of the Active key.
 func (r Ring) Staged(authority string, now time.Time) (Ring, error) {
-	key, err := r.newRoot(authority, certgen.KeyTypeOf(r.Active().Certificate().PublicKey), now)
+	key, err := r.newRoot(authority, certs.KeyTypeOf(r.Active().Certificate().PublicKey), now)
 	if err != nil {
 		return Ring{}, err
 	}
 	return r.With(key), nil
 }
 
-func (r Ring) newRoot(authority string, keyType certgen.KeyType, now time.Time) (Key, error) {
+func (r Ring) newRoot(authority string, keyType certs.KeyType, now time.Time) (Key, error) {
 	signer, err := keyType.Generate()
 	if err != nil {
 		return Key{}, fmt.Errorf("generating a CA key: %w", err)
 	}
-	ca, err := certgen.NewRoot(certgen.DefaultRoot(r.NextName(authority), now, r.Active().Certificate().MaxPathLen), signer)
+	ca, err := certs.NewRoot(certs.DefaultRoot(r.NextName(authority), now, r.Active().Certificate().MaxPathLen), signer)
 	if err != nil {
 		return Key{}, fmt.Errorf("creating a CA certificate: %w", err)
 	}

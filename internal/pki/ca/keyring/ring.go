@@ -18,8 +18,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // MaxStaleness is how long a replica may keep trusting the keys of the server's own CA before it must check them against etcd.
@@ -55,7 +54,7 @@ const (
 
 // Key is one generation of a CA, and its state in the rotation.
 type Key struct {
-	certgen.CA `json:"-"`
+	certs.CA `json:"-"`
 
 	Phase  Phase  `json:"phase"`
 	Source Source `json:"source,omitempty"`
@@ -114,7 +113,7 @@ type Request struct {
 
 // New returns the ring of a CA that has never been rotated.
 func New(chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
-	encoded, err := certgen.MarshalKey(signer, certgen.PKCS8)
+	encoded, err := certs.MarshalKey(signer, certs.PKCS8)
 	if err != nil {
 		return Ring{}, err
 	}
@@ -122,7 +121,7 @@ func New(chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
 	origin := sha256.Sum256(chain[0].RawSubjectPublicKeyInfo)
 	return Ring{
 		Origin: hex.EncodeToString(origin[:16]), SharingKey: sharingKey,
-		Keys: []Key{{CA: certgen.CA{Chain: chain, Signer: signer}, Phase: Active}},
+		Keys: []Key{{CA: certs.CA{Chain: chain, Signer: signer}, Phase: Active}},
 	}, err
 }
 
@@ -219,5 +218,5 @@ func (r Ring) Without(id string) Ring {
 // ID returns the ID that the key will have in the ring.
 func (r *Request) ID() string {
 	public, _ := x509.MarshalPKIXPublicKey(r.Signer.Public()) // it has signed the CSR
-	return certid.Hash(public)
+	return certs.Hash(public)
 }

@@ -19,7 +19,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -51,18 +51,18 @@ func TestStoredFormat(t *testing.T) {
 }
 
 func TestStagedKeepsKeyTypeAndPathLength(t *testing.T) {
-	keyType := certgen.KeyType{Algorithm: x509.ECDSA, Bits: 384}
+	keyType := certs.KeyType{Algorithm: x509.ECDSA, Bits: 384}
 	key, err := keyType.Generate()
 	require.NoError(t, err)
 	for _, maxPathLen := range []int{-1, 0, 1} {
-		ca, err := certgen.NewRoot(certgen.DefaultRoot("test-ca", time.Now(), maxPathLen), key)
+		ca, err := certs.NewRoot(certs.DefaultRoot("test-ca", time.Now(), maxPathLen), key)
 		require.NoError(t, err)
 		ring, err := New(ca.Chain, key)
 		require.NoError(t, err)
 		ring, err = ring.Staged("test", time.Now())
 		require.NoError(t, err)
-		if c := ring.Roots()[1]; c.Subject.CommonName != "test-ca-2" || c.MaxPathLen != maxPathLen || certgen.KeyTypeOf(c.PublicKey) != keyType {
-			t.Errorf("got %s with path length %d and key %s, want CN=test-ca-2, %d, %s", c.Subject, c.MaxPathLen, certgen.KeyTypeOf(c.PublicKey), maxPathLen, keyType)
+		if c := ring.Roots()[1]; c.Subject.CommonName != "test-ca-2" || c.MaxPathLen != maxPathLen || certs.KeyTypeOf(c.PublicKey) != keyType {
+			t.Errorf("got %s with path length %d and key %s, want CN=test-ca-2, %d, %s", c.Subject, c.MaxPathLen, certs.KeyTypeOf(c.PublicKey), maxPathLen, keyType)
 		}
 	}
 }

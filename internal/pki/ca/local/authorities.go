@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // Authorities gives the signers access to the CAs in the data directory. It is not safe for concurrent use.
@@ -30,7 +30,7 @@ func (m *Manager) Authorities() *Authorities {
 }
 
 // Own returns the key with which the server's own CA signs.
-func (a *Authorities) Own() pki.KeyPair {
+func (a *Authorities) Own() servercerts.KeyPair {
 	a.manager.mu.Lock()
 	defer a.manager.mu.Unlock()
 	a.staged[signers.OwnAuthority] = a.manager.Ring()

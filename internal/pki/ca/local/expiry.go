@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/pkg/pki/expiry"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 type servingCert struct {
@@ -54,7 +54,7 @@ func (s servingCert) leaf() (*x509.Certificate, error) {
 func (s servingCert) Enqueue() {
 	// The provider has already validated the certificate.
 	leaf, _ := s.leaf()
-	expiry.Registered().Set("serving", leaf)
+	servercerts.RegisteredExpiryGauge().Set("serving", leaf)
 }
 
 func (s servingCert) check(*http.Request) error {
@@ -74,8 +74,8 @@ func (m *Manager) reportExpiry(ctx context.Context) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	ca, admin := m.bundle.CA.Certificate, m.bundle.Admin.Certificate
-	expiry.Registered().Set("ca", ca)
-	expiry.Registered().Set("admin", admin)
+	servercerts.RegisteredExpiryGauge().Set("ca", ca)
+	servercerts.RegisteredExpiryGauge().Set("admin", admin)
 	serving, err := m.serving.leaf()
 	if err != nil {
 		serving = m.bundle.Serving.Certificate

@@ -20,10 +20,10 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/files/configfiles"
+	"github.com/pinnace-io/pinnace/internal/apiserver/configfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 )
 
 const (
@@ -48,7 +48,7 @@ type Config struct {
 
 // Manager rotates the serving and admin certificates.
 type Manager struct {
-	config      pki.Config
+	config      servercerts.Config
 	servingFile string
 	etcd        clientv3.KV
 	etcdPrefix  string
@@ -69,7 +69,7 @@ type Manager struct {
 	changed chan struct{}
 
 	mu     sync.Mutex
-	bundle *pki.Bundle
+	bundle *servercerts.Bundle
 	// kubeconfig and url are the arguments of the last WriteKubeconfig call.
 	kubeconfig, url string
 	// kubeconfigCerts holds the certificates last written to the kubeconfig: the admin certificate, and all trusted certificates
@@ -79,7 +79,7 @@ type Manager struct {
 
 // New loads the certificates in c.Dir and generates those that are missing.
 func New(ctx context.Context, c Config) (*Manager, error) {
-	config := pki.Config{Dir: c.Dir, IPs: []net.IP{c.BindAddress}, Clock: clock.RealClock{}}
+	config := servercerts.Config{Dir: c.Dir, IPs: []net.IP{c.BindAddress}, Clock: clock.RealClock{}}
 	for _, name := range c.ServingNames {
 		if ip := net.ParseIP(name); ip != nil {
 			config.IPs = append(config.IPs, ip)
@@ -107,7 +107,7 @@ func (m *Manager) ClientCA(ctx context.Context) (_ dynamiccertificates.CAContent
 }
 
 // Bundle returns the current certificates.
-func (m *Manager) Bundle() *pki.Bundle {
+func (m *Manager) Bundle() *servercerts.Bundle {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.bundle

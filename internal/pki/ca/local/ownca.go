@@ -18,8 +18,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
-	"github.com/pinnace-io/pinnace/pkg/pki"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 const (
@@ -39,7 +39,7 @@ func (m *Manager) Replacement() (id string, loadedAt time.Time) {
 }
 
 // ensure updates the CA and then the certificates that the CA issues. The caller holds mu.
-func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error) {
+func (m *Manager) ensure(ctx context.Context) (*servercerts.Bundle, *keyring.Ring, error) {
 	if err := m.rings.prepare(ctx, signers.OwnAuthority); err != nil {
 		return nil, nil, err
 	}
@@ -52,7 +52,7 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 	}
 	if !found {
 		// EnsureContext generates the CA, or reports what is wrong with its files.
-		if _, err := pki.EnsureContext(ctx, m.config); err != nil {
+		if _, err := servercerts.EnsureContext(ctx, m.config); err != nil {
 			return nil, nil, err
 		}
 		if ring, _, err = m.rings.dir(signers.OwnAuthority).Load(ctx); err != nil {
@@ -68,7 +68,7 @@ func (m *Manager) ensure(ctx context.Context) (*pki.Bundle, *keyring.Ring, error
 	if ring, err = m.loadUnexpired(ctx); err != nil {
 		return nil, nil, err
 	}
-	bundle, err := pki.EnsureContext(ctx, m.config)
+	bundle, err := servercerts.EnsureContext(ctx, m.config)
 	return bundle, &ring, err
 }
 

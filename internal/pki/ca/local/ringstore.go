@@ -15,7 +15,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/apis/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // AuthoritiesDir is the subdirectory of Config.Dir that holds the generated CAs of signers.
@@ -47,7 +47,7 @@ func (s *ringStore) dir(authority string) keyring.Dir {
 	return keyring.Dir(filepath.Join(s.root, AuthoritiesDir, authority))
 }
 
-// prepare brings a CA's directory up to date. Call it before pkg/pki reads or generates the CA in that directory.
+// prepare brings a CA's directory up to date. Call it before internal/pki/servercerts reads or generates the CA in that directory.
 func (s *ringStore) prepare(ctx context.Context, authority string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -18,8 +18,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
 )
 
 // memoryKV is a fake etcd that supports the operations that sharedRings uses.
@@ -83,7 +83,7 @@ func newReplicas(t *testing.T) (a, b *ringStore, kv *memoryKV) {
 // generate creates the CA's files, as package signing does between prepare and load.
 func generate(t *testing.T, s *ringStore) {
 	t.Helper()
-	_, err := pki.EnsureAuthority(t.Context(), pki.AuthorityConfig{Dir: string(s.dir("web")), Name: "web-ca"})
+	_, err := servercerts.EnsureAuthority(t.Context(), servercerts.AuthorityConfig{Dir: string(s.dir("web")), Name: "web-ca"})
 	require.NoError(t, err)
 }
 

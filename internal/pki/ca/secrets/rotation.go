@@ -17,7 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 // secretContent is the data of a CA Secret. StoredCA holds the Active key, and the state field holds the rest of the key ring.

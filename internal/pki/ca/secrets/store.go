@@ -17,7 +17,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/klog/v2"
 
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
 
 const timeout = time.Minute

@@ -17,15 +17,15 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/pki"
-	"github.com/pinnace-io/pinnace/pkg/pki/signing"
 )
 
 const secretName = "pinnace-ca-web"
 
 func generate() (signing.StoredCA, error) {
-	ca, err := pki.NewCA(pki.CertificateConfig{Name: "web-ca", NotAfter: time.Now().Add(time.Hour)})
+	ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: "web-ca", NotAfter: time.Now().Add(time.Hour)})
 	return signing.StoredCA{Certificate: ca.CertPEM, Key: ca.KeyPEM}, err
 }
 

@@ -24,7 +24,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/certificate"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certgen"
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 func (s *script) signer() string { return "example.com/" + s.namespace }
@@ -34,7 +34,7 @@ func subject() pkix.Name {
 }
 
 func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequest, error) {
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
@@ -53,16 +53,16 @@ func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequ
 }
 
 type testCA struct {
-	certgen.CA
+	certs.CA
 	issuedCount int64
 }
 
 func newTestCA() (*testCA, error) {
-	key, err := certgen.GenerateKey()
+	key, err := certs.GenerateKey()
 	if err != nil {
 		return nil, err
 	}
-	ca, err := certgen.NewRoot(certgen.DefaultRoot("throwaway", time.Now(), 0), key)
+	ca, err := certs.NewRoot(certs.DefaultRoot("throwaway", time.Now(), 0), key)
 	return &testCA{CA: ca}, err
 }
 

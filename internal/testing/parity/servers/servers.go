@@ -20,12 +20,12 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/parity"
+	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/envtest/allkinds"
-	"github.com/pinnace-io/pinnace/pkg/pki"
-	"github.com/pinnace-io/pinnace/pkg/version"
 )
 
 // pool holds one server for each distinct set of requirements.
@@ -217,7 +217,7 @@ func (p *Pinnace) process(ctx context.Context, args []string) (func(string, ...s
 	if err != nil {
 		return nil, err
 	}
-	ca, err := pki.LoadCA(filepath.Join(dir, "pki"))
+	ca, err := servercerts.LoadCA(filepath.Join(dir, "pki"))
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
-	"github.com/pinnace-io/pinnace/pkg/authz"
+	"github.com/pinnace-io/pinnace/internal/authz"
 )
 
 // Base is embedded by admission plugins to receive and store the server's authorizer.

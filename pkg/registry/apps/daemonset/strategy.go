@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
-	"github.com/pinnace-io/pinnace/internal/kube/registryctx"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -41,7 +41,7 @@ func (Strategy) PrepareForCreate(ctx context.Context, ds *appsv1.DaemonSet) {
 // dropDisabledFields keeps the disabled fields that the old template uses, or all of them if another cluster's gates apply.
 func dropDisabledFields(ctx context.Context, ds *appsv1.DaemonSet, old *podtemplate.Template) {
 	template := podtemplate.Of(&ds.Spec.Template)
-	if _, hostDecides := registryctx.From[registryctx.HostGates](ctx); hostDecides {
+	if _, hostDecides := requestctx.From[requestctx.HostGates](ctx); hostDecides {
 		old = template
 	}
 	template.DropDisabledFields(old)

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/labelselector"
+	"github.com/pinnace-io/pinnace/internal/kube/builtin"
 )
 
 // Subject returns the user whose access a review checks.
@@ -70,7 +70,7 @@ func setResourceAttributes(record *authorizer.AttributesRecord, resource *author
 // the selector then matches more objects, so the user needs at least the same permissions.
 func labelRequirements(selector *authorizationv1.LabelSelectorAttributes) (labels.Requirements, error) {
 	if len(selector.Requirements) == 0 {
-		if err := labelselector.Check(selector.RawSelector); err != nil {
+		if err := builtin.CheckLabelSelector(selector.RawSelector); err != nil {
 			return nil, err
 		}
 		parsed, err := labels.Parse(selector.RawSelector)

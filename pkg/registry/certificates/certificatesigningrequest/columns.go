@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )

@@ -21,7 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apiserver/pkg/storage"
 
-	"github.com/pinnace-io/pinnace/internal/crd/document"
+	"github.com/pinnace-io/pinnace/internal/kube/document"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
 )
 

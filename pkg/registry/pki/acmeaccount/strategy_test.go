@@ -11,7 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -27,7 +27,7 @@ func TestUsersCannotTakeOverAnAccount(t *testing.T) {
 		user user.Info
 		want []string
 	}{
-		{serveruser.Info(), never},
+		{requestctx.ServerUser(), never},
 		{&user.DefaultInfo{Name: "ann"}, append(never, "spec.publicKey", "spec.publicKey")},
 	} {
 		ctx := request.WithUser(t.Context(), test.user)

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -76,7 +76,7 @@ func setCreator(ctx context.Context, credential *pkiv1alpha1.ACMECredential) {
 func (Strategy) PrepareForUpdate(ctx context.Context, credential, old *pkiv1alpha1.ACMECredential) {
 	account := credential.Status.Account
 	credential.Status = *old.Status.DeepCopy()
-	if serveruser.In(ctx) && old.Status.Account == "" {
+	if requestctx.HasServerUser(ctx) && old.Status.Account == "" {
 		credential.Status.Account = account
 	}
 	if IsApprovedAgain(credential, old) {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -83,7 +83,7 @@ func TestOnlyTheServerMarksUseAndOnlyOnce(t *testing.T) {
 		NewStrategy().PrepareForUpdate(ctx, updated, old)
 		return updated.Status.Account
 	}
-	server := serveruser.Context(t.Context())
+	server := requestctx.WithServerUser(t.Context())
 	got := []string{update(t.Context(), "", "a"), update(server, "", "a"), update(server, "a", "b"), update(server, "a", "")}
 	if diff := cmp.Diff([]string{"", "a", "a", "a"}, got); diff != "" {
 		t.Errorf("accounts (-want +got):\n%s", diff)

@@ -16,7 +16,7 @@ import (
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/utils/ptr"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
@@ -81,8 +81,8 @@ func ValidateSpec(spec pkiv1alpha1.CertificateRevocationSpec) field.ErrorList {
 		errs = append(errs, field.Forbidden(path.Child("certificate"), "may not be set together with serialNumber or authority"))
 	case spec.Certificate == "" && spec.SerialNumber == "":
 		errs = append(errs, field.Required(path, "set certificate or serialNumber"))
-	case spec.Certificate == "" && !certid.IsSerial(spec.SerialNumber):
-		errs = append(errs, field.Invalid(path.Child("serialNumber"), spec.SerialNumber, certid.SerialFormat))
+	case spec.Certificate == "" && !certs.IsSerial(spec.SerialNumber):
+		errs = append(errs, field.Invalid(path.Child("serialNumber"), spec.SerialNumber, certs.SerialFormat))
 	}
 	if reasons := pkiv1alpha1.RevocationReasons(); spec.Reason != "" && !slices.Contains(reasons, spec.Reason) {
 		errs = append(errs, field.NotSupported(path.Child("reason"), spec.Reason, reasons))

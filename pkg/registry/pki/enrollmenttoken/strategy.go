@@ -15,8 +15,8 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/kube/serveruser"
-	"github.com/pinnace-io/pinnace/internal/pki/x509name"
+	"github.com/pinnace-io/pinnace/internal/certs/x509name"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -58,7 +58,7 @@ func (Strategy) PrepareForCreate(ctx context.Context, token *pkiv1alpha1.Enrollm
 func (Strategy) PrepareForUpdate(ctx context.Context, token, old *pkiv1alpha1.EnrollmentToken) {
 	wanted := token.Status
 	token.Status = *old.Status.DeepCopy()
-	if serveruser.In(ctx) && old.Status.UseTime == nil {
+	if requestctx.HasServerUser(ctx) && old.Status.UseTime == nil {
 		token.Status.UseTime, token.Status.SerialNumber = wanted.UseTime, wanted.SerialNumber
 	}
 }

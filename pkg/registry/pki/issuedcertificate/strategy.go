@@ -12,7 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/pinnace-io/pinnace/internal/pki/certid"
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
@@ -38,8 +38,8 @@ func (s Strategy) Validate(ctx context.Context, record *pkiv1alpha1.IssuedCertif
 	if creator, ok := request.UserFrom(ctx); !ok || !slices.Contains(creator.GetGroups(), user.SystemPrivilegedGroup) {
 		errs = append(errs, field.Forbidden(spec, "only the server and members of "+user.SystemPrivilegedGroup+" can create records"))
 	}
-	if !certid.IsSerial(record.Spec.SerialNumber) {
-		errs = append(errs, field.Invalid(spec.Child("serialNumber"), record.Spec.SerialNumber, certid.SerialFormat))
+	if !certs.IsSerial(record.Spec.SerialNumber) {
+		errs = append(errs, field.Invalid(spec.Child("serialNumber"), record.Spec.SerialNumber, certs.SerialFormat))
 	}
 	return errs
 }

@@ -2,5 +2,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package clusterrolebinding implements the REST strategy and table columns for ClusterRoleBindings. Privilege escalation
-// checks are in pkg/authz/rbac.
+// checks are in internal/authz/rbac.
 package clusterrolebinding

@@ -2,5 +2,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package rolebinding implements the REST strategy and table columns for RoleBindings. Privilege escalation checks are in
-// pkg/authz/rbac.
+// internal/authz/rbac.
 package rolebinding

@@ -1,0 +1,139 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package authn_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/pinnace-io/pinnace/internal/authn"
+	"github.com/pinnace-io/pinnace/internal/testing/require"
+)
+
+const (
+	ann    = "ann uid=1" + authenticated
+	annOps = "ann uid=1 groups=ops,system:authenticated"
+)
+
+func TestTokenFileForms(t *testing.T) {
+	t.Parallel()
+	const annBoth = "ann uid=1 groups=dev,ops,system:authenticated"
+	for name, test := range map[string]struct{ content, token, want string }{
+		"BOM":                   {"\ufeffs3c,ann,1\r\n", "s3c", ann},
+		"UTF-16":                {"\xff\xfe" + strings.Join(strings.Split("s3c,ann,1", ""), "\x00") + "\x00", "s3c", ann},
+		"accents":               {"s3c,Zoë,1", "s3c", "Zoë uid=1" + authenticated},
+		"semicolons":            {"s3c;ann;1;ops", "s3c", annOps},
+		"semicolons and groups": {`s3c;ann;1;"dev,ops"`, "s3c", annBoth},
+		"spreadsheet export":    {"sep=;\nToken;User;UID;Groups\ns3c;ann;1;dev,ops", "s3c", annBoth},
+		"tabs":                  {"s3c\tann\t1\tops", "s3c", annOps},
+		"tabs around commas":    {"s3c\t,ann\t,1\t,ops", "s3c", annOps},
+		"one bar in a token":    {"1|Zx9,ann,1", "1|Zx9", ann},
+		"bars in names":         {"s3c,auth0|5f,auth0|5f", "s3c", "auth0|5f uid=auth0|5f" + authenticated},
+		"quoted separators":     {`"s;3;c|d|e",ann,1`, "s;3;c|d|e", ann},
+		"empty file":            {"", "s3c", invalid},
+		"empty UID":             {"s3c,ann,", "s3c", "ann" + authenticated},
+		"spaces":                {"s3c , ann, 1, ops ", "s3c", annOps},
+		"spaces in groups":      {`s3c,ann,1, "dev, ops" `, "s3c", annBoth},
+		"empty cells and rows":  {" \n,,,\ns3c,ann,1,,\n", "s3c", ann},
+		"comments":              {"# the \"ops\" team\n; Zo\xeb\n// one, two, three\ns3c,ann,1", "s3c", ann},
+		"hash in a name":        {"s3c#,ann#EXT#,1", "s3c#", "ann#EXT# uid=1" + authenticated},
+		"quoted hash":           {`s3c,ann,1, "team #1"`, "s3c", "ann uid=1 groups=team #1,system:authenticated"},
+		"quoted slashes":        {`"//s3c==",ann,1`, "//s3c==", ann},
+		"token named token":     {"token,ann,1", "token", ann},
+		"repeated line":         {"s3c,ann,1\ns3c,ann,1", "s3c", ann},
+		"commented out":         {"\n#s3c,ann,1,system:masters", "#s3c", invalid},
+		"commented in quotes":   {`"#s3c","ann","1"`, "#s3c", invalid},
+		"semicolon":             {";s3c,ann,1", ";s3c", invalid},
+		"header":                {"Token,User Name,UID,Groups", "Token", invalid},
+		"other header":          {"Token,Owner,Employee ID,Teams", "Token", invalid},
+		"translated header":     {"Jeton;Utilisateur;UID;Groupes", "Jeton", invalid},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			path := filepath.Join(t.TempDir(), "tokens.csv")
+			write(t, path, test.content)
+			a, err := authn.New(t.Context(), authn.Config{TokenFile: path})
+			require.NoError(t, err)
+			defer a.Close()
+			if got := describeUserOrError(a, request(t, "/apis", test.token)); got != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestTokenFileErrors(t *testing.T) {
+	t.Parallel()
+	for lines, want := range map[string]string{
+		"\ns3c,Zo\xeb,1":                     "save the file as UTF-8",
+		"\ns3c,ann,1,\xe9quipe":              "save the file as UTF-8",
+		"\ns3c,Zo\ufffd,1":                   "save the file as UTF-8",
+		"\ns3c,a\x1bnn,1":                    "control character",
+		"\ns3c,ann":                          "at least 3 columns",
+		"t,bob,2\ns3c;ann;1":                 "at least 3 columns",
+		"\ns3c,ann,1,\"ops\nu,bob,2,dev\"":   "quoted-field",
+		"\ns3c;ann;1;a,b,c":                  `ambiguous column separator ';'`,
+		"t,bob,2\ns3c;Doe, Ann;1;a,b":        `ambiguous column separator ';'`,
+		"\ns3c\tann\t1\ta,b,c":               `ambiguous column separator '\t'`,
+		"\ns3c|ann|1|a,b,c":                  `ambiguous column separator '|'`,
+		"\nUser,Token,UID,Groups\nann,t,1,a": "the order must be",
+		"\ns3c,ann,1,ops,dev":                "more than 4 columns",
+		"\ns3c,ann,1,ops;dev":                `"group1,group2"`,
+		"\ns3c;ann;a,b":                      "groups belong in the fourth",
+		"\ns3c,ann,system:masters":           "groups belong in the fourth",
+		"\ns3c,ann,1 # was,system:masters":   "comment",
+		"\ns3c,ann,1,ops // old":             "comment",
+		"\n//s3c,ann,1":                      "comment",
+		"\n--s3c,ann,1":                      "comment",
+		"\n's3c','ann','1'":                  "quotes",
+		"\n1.2E+15,ann,1":                    "rounded",
+		"\n${TOKEN},ann,1":                   "placeholder",
+		"\nREM s3c,ann,1":                    "contains a space",
+		"\n,ann,1":                           "must not be empty",
+		"\ns3c,,1":                           "must not be empty",
+		"s3c,bob,2\ns3c,ann,1":               "an earlier line",
+	} {
+		path := filepath.Join(t.TempDir(), "tokens.csv")
+		write(t, path, lines)
+		err := authn.CheckTokenFile(path)
+		if err == nil || !strings.HasPrefix(err.Error(), "line 2: ") || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3c") {
+			t.Errorf("%q: got %v, want an error about line 2 with %q, and without the token", lines, err, want)
+		}
+	}
+}
+
+func TestUnusableTokenFileEndsAccess(t *testing.T) {
+	t.Parallel()
+	require.Long(t)
+	const original = "stays,ann,1\nleaves,bob,2\ndemoted,carol,3,ops\n"
+	path := filepath.Join(t.TempDir(), "tokens.csv")
+	write(t, path, original)
+	a := newAuthenticator(t, authn.Config{TokenFile: path})
+	await := func(want string) {
+		t.Helper()
+		require.Poll(t, func() string {
+			var valid []string
+			for _, token := range []string{"stays", "leaves", "demoted", "new"} {
+				if describeUserOrError(a, request(t, "/apis", token)) != invalid {
+					valid = append(valid, token)
+				}
+			}
+			if got := strings.Join(valid, " "); got != want {
+				return "the valid tokens are [" + got + "], want [" + want + "]"
+			}
+			return ""
+		})
+	}
+
+	write(t, path, "half a line\nstays,ann,1\ndemoted,carol,3\nnew,dora,4\n")
+	await("stays")
+	write(t, path, original)
+	await("stays leaves demoted")
+	require.NoError(t, os.Remove(path))
+	await("")
+	write(t, path, original)
+	await("stays leaves demoted")
+}

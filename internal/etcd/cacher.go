@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package etcd
+
+import (
+	"fmt"
+	"sync"
+
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage"
+	"k8s.io/apiserver/pkg/storage/cacher"
+	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
+)
+
+// withCacher adds a watch cache to a decorator. It is modeled on genericregistry.StorageWithCacher, which cannot be used because
+// it does not wrap an existing storage.
+func withCacher(backend Backend, uncached generic.StorageDecorator, immediateProgress bool) generic.StorageDecorator {
+	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
+		raw, destroyRaw, err := args.Open(uncached)
+		if err != nil {
+			return nil, nil, err
+		}
+		watched := withStreamPerWatch(raw)
+		if immediateProgress {
+			watched = withImmediateProgress(watched)
+		}
+		watchCache, err := cacher.NewCacherFromConfig(cacher.Config{
+			Storage:             watched,
+			Versioner:           storage.APIObjectVersioner{},
+			GroupResource:       args.Config.GroupResource,
+			EventsHistoryWindow: args.Config.EventsHistoryWindow,
+			ResourcePrefix:      args.ResourcePrefix,
+			KeyFunc:             args.Key,
+			NewFunc:             args.New,
+			NewListFunc:         args.NewList,
+			GetAttrsFunc:        args.Attributes,
+			IndexerFuncs:        args.Triggers,
+			Indexers:            args.Indexers,
+			Codec:               args.Config.Codec,
+		})
+		if err != nil {
+			destroyRaw()
+			return nil, nil, fmt.Errorf("%s: watch cache of %s: %w", backend, args.Config.GroupResource, err)
+		}
+		delegator := cacher.NewCacheDelegator(watchCache, smallPages{raw})
+		// The destroy function must be idempotent, because a resource and its subresources share the storage and each calls it.
+		return delegator, sync.OnceFunc(func() {
+			delegator.Stop()
+			watchCache.Stop()
+			destroyRaw()
+		}), nil
+	})
+}
