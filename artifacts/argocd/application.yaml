@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Installs the chart with Argo CD. See docs/operations/helm-advanced.md#argo-cd-and-helm-template.
+# Installs the chart with Argo CD. See docs/operations/helm-values.md#argo-cd-and-helm-template.
 apiVersion: argoproj.io/v1alpha1
 kind: Application
 metadata:

@@ -13,11 +13,11 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// TestDocumentedCode checks that every code sample in docs/reference/envtest.md also appears in a compiled test file.
+// TestDocumentedCode checks that every code sample in docs/tutorials/envtest.md also appears in a compiled test file.
 func TestDocumentedCode(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")
-	page, err := os.ReadFile(filepath.Join(root, "docs", "reference", "envtest.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "tutorials", "envtest.md"))
 	require.NoError(t, err)
 	var code strings.Builder
 	for _, path := range []string{"pkg/envtest/documented_test.go", "examples/certificate-issuer/issuer.go", "examples/certificate-issuer/issuer_test.go"} {
@@ -27,11 +27,11 @@ func TestDocumentedCode(t *testing.T) {
 	}
 	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(string(page), -1)
 	if len(blocks) == 0 {
-		t.Error("docs/reference/envtest.md has no Go code blocks")
+		t.Error("docs/tutorials/envtest.md has no Go code blocks")
 	}
 	for _, block := range blocks {
 		if !strings.Contains(code.String(), block[1]) {
-			t.Errorf("this code block in docs/reference/envtest.md does not appear in a compiled test file:\n%s", block[1])
+			t.Errorf("this code block in docs/tutorials/envtest.md does not appear in a compiled test file:\n%s", block[1])
 		}
 	}
 }
@@ -39,7 +39,7 @@ func TestDocumentedCode(t *testing.T) {
 // An older controller-runtime stops compiling once the dependency is added, so the page must first upgrade it to the tested version.
 func TestDocumentedControllerRuntimeVersion(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/reference/envtest.md")
+	page, err := os.ReadFile("../../docs/tutorials/envtest.md")
 	require.NoError(t, err)
 	module, err := os.ReadFile("../../examples/node-agent/go.mod")
 	require.NoError(t, err)

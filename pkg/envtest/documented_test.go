@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// docs/reference/envtest.md quotes the code in this file.
+// docs/tutorials/envtest.md quotes the code in this file.
 
 // start starts a server for the duration of the test and returns an admin client config.
 func start(t *testing.T, server *envtest.Environment) *rest.Config {

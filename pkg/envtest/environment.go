@@ -4,7 +4,7 @@
 // Package envtest runs a Pinnace server for a Go test. It starts the production server with embedded etcd on a free
 // loopback port, either in the test process or as a subprocess. The server runs in standalone mode, or in aggregated
 // mode with a kube-apiserver that the test started, such as the one from controller-runtime's envtest. In
-// standalone mode, it can install CustomResourceDefinitions and webhooks. See docs/reference/envtest.md.
+// standalone mode, it can install CustomResourceDefinitions and webhooks. See docs/tutorials/envtest.md.
 //
 //	env := &envtest.Environment{}
 //	config, err := env.Start(ctx)

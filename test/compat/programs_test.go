@@ -128,7 +128,7 @@ func (w workspace) addDocumentedPrograms(t *testing.T, release lastrelease.Relea
 	}
 	index, err := fs.ReadFile(release.Files, "pkg/doc.go")
 	require.NoError(t, err)
-	// docs/reference/envtest.md quotes documented_test.go.
+	// docs/tutorials/envtest.md quotes documented_test.go.
 	for file, text := range release.Read(t, regexp.MustCompile(`/(example|documented)_test\.go$`).MatchString) {
 		forImport := !strings.HasPrefix(file, "pkg/") || strings.Contains(string(index), "["+path.Join(module, path.Dir(file))+"]")
 		if forImport && !strings.Contains(text, `"`+module+"/internal/") {

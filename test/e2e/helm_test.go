@@ -25,7 +25,7 @@ func installStandaloneChart(sh *shell) {
 
 // installTakeoverChart checks that Pinnace's signer and kube-controller-manager's signer both work in the same cluster.
 func installTakeoverChart(sh *shell) {
-	sh.run(sh.docs(helmPage, "Takeover", 1) + ` --values=testdata/approval.yaml`)
+	sh.run(sh.docs(takeoverPage, "Install", 1) + ` --values=testdata/approval.yaml`)
 	signAutomatically(sh, "certificates.k8s.io")
 	signTakeover(sh)
 }
@@ -40,7 +40,7 @@ func installWithExternalEtcd(sh *shell) {
 	for member := range 3 {
 		servers = append(servers, fmt.Sprintf("https://pinnace-etcd-%d.pinnace-etcd.pinnace-system.svc:2379", member))
 	}
-	sh.run(`ETCD_SERVERS=` + strings.Join(servers, ",") + `; ` + sh.docs(helmPage, "External etcd", 1) + ` --values=testdata/approval.yaml`)
+	sh.run(`ETCD_SERVERS=` + strings.Join(servers, ",") + `; ` + sh.docs(helmPage, "External etcd", 2) + ` --values=testdata/approval.yaml`)
 	// This release uses a different etcd key prefix, so it has the earlier release's CA keys, but not its database.
 	acceptLostDatabase(sh)
 	signAutomatically(sh, "certificates.pinnace.dev")
@@ -81,7 +81,7 @@ func stopChart(sh *shell) {
 func reinstall(sh *shell, script string) {
 	stopChart(sh)
 	sh.run(`for n in 0 1 2; do in_volume pinnace-system data-pinnace-etcd-$n '` + script + `'; done`)
-	sh.run(sh.docs(helmPage, "Renamed groups", 1) + ` --values=examples/mtls/values.yaml`)
+	sh.run(sh.docs(helmPage, "Install", 1) + ` --values=examples/mtls/values.yaml`)
 }
 
 func reinstallChart(sh *shell) {

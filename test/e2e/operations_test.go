@@ -24,10 +24,10 @@ func createOlderHost(sh *shell) {
 
 func backUpAndRestore(sh *shell) {
 	sh.preserves(`standalone get csr`+certificates, func() {
-		sh.run(`HOME=$PWD; ` + sh.docs(kindPage, "Standalone", 4))
+		sh.run(`HOME=$PWD; ` + sh.docs(kustomizePage, "Standalone", 4))
 		sh.run(`standalone delete csr --all`)
 		signStandalone(sh)
-		sh.run(`HOME=$PWD; ` + sh.docs(kindPage, "Standalone", 5))
+		sh.run(`HOME=$PWD; ` + sh.docs(kustomizePage, "Standalone", 5))
 	})
 }
 
@@ -64,10 +64,10 @@ func deleteOverlay(sh *shell, overlay, base, namespace string) {
 	local := strings.NewReplacer("overlays/renamed", "overlays/"+overlay, "pinnace-system", namespace, "artifacts/aggregated", "artifacts/"+base)
 	sh.expectError(`kubectl delete --dry-run=server namespace `+namespace, "CA keys and volumes")
 	sh.preserves(`kubectl get secrets,persistentvolumeclaims -n `+namespace+uids, func() {
-		sh.run(local.Replace(sh.docs(aggregatedPage, "Uninstall", 1)))
+		sh.run(local.Replace(sh.docs(kustomizePage, "Uninstall", 1)))
 		sh.eventually(`kubectl get pods -o name -n `+namespace, "")
 	})
-	sh.run(local.Replace(sh.docs(aggregatedPage, "Uninstall", 2)))
+	sh.run(local.Replace(sh.docs(kustomizePage, "Uninstall", 2)))
 	sh.expect(`kubectl get --ignore-not-found -o name -k artifacts/overlays/`+overlay, "")
 }
 

@@ -4,18 +4,17 @@
 package e2e
 
 const (
-	kindPage       = "tutorials/kind.md"
-	mtlsPage       = "reference/pod-certificates.md"
-	helmPage       = "operations/helm.md"
-	aggregatedPage = "operations/aggregated.md"
+	kustomizePage = "operations/kustomize.md"
+	mtlsPage      = "reference/pod-certificates.md"
+	helmPage      = "operations/helm.md"
 )
 
 func scenarios() []scenario {
 	return []scenario{
 		{"standalone", []step{
-			{"cluster", documented(kindPage, "Standalone", 1)},
-			{"install", documented(kindPage, "Standalone", 2)},
-			{"kubeconfig", func(sh *shell) { sh.retry(sh.docs(kindPage, "Standalone", 3)) }},
+			{"cluster", documented(kustomizePage, "Standalone", 1)},
+			{"install", documented(kustomizePage, "Standalone", 2)},
+			{"kubeconfig", func(sh *shell) { sh.retry(sh.docs(kustomizePage, "Standalone", 3)) }},
 			{"sign", signStandalone},
 			{"revoke", revokeStandalone},
 			{"backup", backUpAndRestore},
@@ -28,8 +27,8 @@ func scenarios() []scenario {
 			{"platform-ids", installWithPlatformIDs},
 		}},
 		{"takeover", []step{
-			{"cluster", documented(kindPage, "Takeover", 1)},
-			{"install", documented(kindPage, "Takeover", 2)},
+			{"cluster", documented(kustomizePage, "Takeover", 1)},
+			{"install", documented(kustomizePage, "Takeover", 2)},
 			{"sign", signTakeover},
 			{"record", recordNative},
 			{"doctor", doctor},
@@ -45,7 +44,7 @@ func scenarios() []scenario {
 			{"after-move", checkMoved},
 		}},
 		{"renamed", []step{
-			{"cluster", documented(kindPage, "Renamed groups", 1)},
+			{"cluster", documented(kustomizePage, "Renamed groups", 1)},
 			{"previous-release", installPreviousRenamed},
 			{"upgrade", upgradeRenamed},
 			{"enable-features", enableFeatures},
@@ -53,7 +52,7 @@ func scenarios() []scenario {
 			{"mtls", runGreeter},
 			{"node-restart", restartRenamed},
 			{"uninstall", uninstallOverlay("renamed-demo")},
-			{"install", documented(kindPage, "Renamed groups", 2)},
+			{"install", documented(kustomizePage, "Renamed groups", 2)},
 			{"doctor", doctor},
 			{"network-policy", isolateEtcd},
 		}},
@@ -126,7 +125,7 @@ func scenarios() []scenario {
 		}},
 		{"older-host", []step{
 			{"cluster", createOlderHost},
-			{"install", documented(helmPage, "Renamed groups", 1)},
+			{"install", documented(helmPage, "Install", 1)},
 			{"no-pod-signer", wantNoPodSigner},
 			{"doctor", doctor},
 			{"issuance", issueThroughAggregator},

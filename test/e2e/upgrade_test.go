@@ -24,7 +24,7 @@ func installPreviousChart(sh *shell) {
 	sh.run(`kind load docker-image pinnace:previous
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -`)
 	sh.run(`kubectl create namespace demo`)
-	install := strings.Replace(sh.docs(helmPage, "Renamed groups", 1), chartPath, "previous/"+chartPath, 1)
+	install := strings.Replace(sh.docs(helmPage, "Install", 1), chartPath, "previous/"+chartPath, 1)
 	// The manual of v0.9.0 sets priorityLevels.enabled, which that chart has off.
 	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo},priorityLevels.enabled=true'`)
 	sh.retry(`kubectl apply -f artifacts/examples/renamed-daemonset.yaml`)
@@ -126,7 +126,7 @@ func upgradeRenamed(sh *shell) {
 // enableFeatures enables projection, and checks that an existing DaemonSet gets no pods until a user sets the adopt annotation.
 func enableFeatures(sh *shell) {
 	sh.run(`kind load docker-image pinnace-mtls:dev`)
-	rollOut(sh, sh.docs(kindPage, "Signers and DaemonSets", 1))
+	rollOut(sh, sh.docs(kustomizePage, "Signers and DaemonSets", 1))
 	sh.eventually(`kubectl get`+agent+projectedReason, "NotAuthorized")
 	sh.expect(`kubectl get daemonsets.apps,pods -n demo -o name`, "")
 	adoptAgent(sh)
@@ -136,8 +136,8 @@ func enableFeatures(sh *shell) {
 func upgradeStandalone(sh *shell) {
 	installPrevious(sh, "standalone-nodeport")
 	sh.run(awaitStandalone)
-	sh.retry(sh.docs(kindPage, "Standalone", 3))
-	underWrites(sh, "standalone", "apps", func() { sh.run(sh.docs(kindPage, "Standalone", 2)) })
+	sh.retry(sh.docs(kustomizePage, "Standalone", 3))
+	underWrites(sh, "standalone", "apps", func() { sh.run(sh.docs(kustomizePage, "Standalone", 2)) })
 	sh.expect(`kubectl get pod pinnace-0 -n pinnace-standalone -o 'jsonpath={.spec.containers[0].image}'`, "pinnace:dev")
 	signStandalone(sh)
 	uninstallStandalone(sh)

@@ -11,7 +11,7 @@ apiGroupSuffix: pinnace.dev
 formerTakeover: false
 # Standalone mode always has one replica, because its CA is on its volume.
 replicas: 2
-# For aggregated mode, if the control plane cannot reach port 7443 of the pods. See docs/operations/helm-advanced.md#host-network.
+# For aggregated mode, if the control plane cannot reach port 7443 of the pods. See docs/operations/helm-values.md#host-network.
 hostNetwork: false
 # The pods' HTTPS port in aggregated mode, 1024 or higher. The Service keeps port 443.
 securePort: 7443
@@ -49,7 +49,7 @@ priorityLevels:
   enabled: true
 # The parameters that Pinnace may read for admission policies that match its resources. "pinnace doctor" prints the missing entries.
 # Each is {apiGroup, resource, namespace, name}, such as {resource: configmaps, namespace: policies, name: limits}.
-# For aggregated mode. See docs/operations/helm-advanced.md#admission-policies-with-parameters.
+# For aggregated mode. See docs/operations/helm-values.md#admission-policies-with-parameters.
 policyParameters: []
 # How long the record of a certificate is kept after it expires, such as 2160h. "" means the server's default.
 certificateRecordRetention: ""
@@ -131,7 +131,7 @@ standalone:
   podManagementPolicy: ""
 
 # For aggregated mode: a Secret with tls.crt and tls.key for pinnace.NAMESPACE.svc. "" lets Pinnace generate the certificate and set the
-# APIServices' caBundle. See docs/operations/helm-advanced.md#serving-certificate-from-cert-manager.
+# APIServices' caBundle. See docs/operations/helm-values.md#serving-certificate-from-cert-manager.
 # With a Secret, you or cert-manager set the caBundle, and the ServiceMonitor also needs ca.crt in it.
 servingCertificateSecret: ""
 # Applies to each APIService, in aggregated mode.
@@ -148,7 +148,7 @@ serviceAccount:
   annotations: {}
 networkPolicy:
   enabled: true
-  # Egress rules for Pinnace and its backups, to which the chart adds DNS and the bundled etcd. See docs/operations/helm-advanced.md#connections.
+  # Egress rules for Pinnace and its backups, to which the chart adds DNS and the bundled etcd. See docs/operations/helm-values.md#connections.
   egress: []
 # With two or more replicas. You can set minAvailable, which defaults to 1, or maxUnavailable.
 podDisruptionBudget:

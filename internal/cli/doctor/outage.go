@@ -47,7 +47,7 @@ func (insp *inspection) trafficRemedy(pod serverPod) string {
 	remedy := fmt.Sprintf("allow traffic from kube-apiserver to TCP port %d of the pods in firewalls and NetworkPolicies; "+
 		"if the control plane has no route to pods, run them with hostNetwork", pod.securePort())
 	if !insp.Server.isCustom() {
-		remedy += "; see docs/operations/helm-advanced.md#host-network"
+		remedy += "; see docs/operations/helm-values.md#host-network"
 	}
 	return remedy
 }

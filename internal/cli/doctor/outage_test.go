@@ -44,10 +44,10 @@ func TestOutageCauses(t *testing.T) {
 		"a firewall": {
 			failure: "i/o timeout", pods: []runtime.Object{ready},
 			want: "to TCP port 7443 of the pods in firewalls and NetworkPolicies; if the control plane has no route to pods, " +
-				"run them with hostNetwork; see docs/operations/helm-advanced.md#host-network",
+				"run them with hostNetwork; see docs/operations/helm-values.md#host-network",
 		},
 		"an overlay network": {
-			failure: "Address is not allowed", pods: []runtime.Object{ready}, want: "with hostNetwork; see docs/operations/helm-advanced.md#host-network",
+			failure: "Address is not allowed", pods: []runtime.Object{ready}, want: "with hostNetwork; see docs/operations/helm-values.md#host-network",
 		},
 		"a firewall on the nodes": {
 			failure: "i/o timeout", pods: []runtime.Object{onHost}, want: "to TCP port 9443 of the nodes, because the pods use hostNetwork",

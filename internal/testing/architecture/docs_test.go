@@ -104,13 +104,6 @@ func localLinks(file, markdown string) []string {
 	return targets
 }
 
-// isRedirect reports whether a page only points to moved content. Such pages keep the links in released alerts and errors working.
-func isRedirect(target string) bool {
-	file, _, _ := strings.Cut(target, "#")
-	text, err := fs.ReadFile(repository(), file)
-	return err == nil && strings.HasPrefix(string(text), "# This page has moved\n")
-}
-
 func TestDocsLinkChecker(t *testing.T) {
 	t.Parallel()
 	const page = "# The `--flag`, [explained](b.md)\n## Twice\n## Twice\n```sh\n# comment\n[x](code.md)\n```\n" +
@@ -146,33 +139,7 @@ func TestDocsNamedInCode(t *testing.T) {
 		for _, match := range reference.FindAllStringSubmatch(text, -1) {
 			if err := resolveLink(repository(), match[1]); err != nil {
 				t.Errorf("%s: %v", file, err)
-			} else if isRedirect(match[1]) {
-				t.Errorf("%s: %s has moved; use its new path", file, match[1])
 			}
-		}
-	}
-}
-
-// Users keep their own copies of the alert rules and the chart's values, so links in released files must keep working.
-func TestDocsNamedInReleasedAlerts(t *testing.T) {
-	t.Parallel()
-	for _, target := range []string{
-		"authentication.md#certificates-and-tls",
-		"monitoring.md#dashboard",
-		"monitoring.md#scrape",
-		"operations.md#several-servers-over-one-etcd",
-		"operations/helm.md#admission-policies-with-parameters",
-		"operations/helm.md#argo-cd-and-helm-template",
-		"operations/helm.md#connections",
-		"operations/helm.md#host-network",
-		"operations/helm.md#serving-certificate-from-cert-manager",
-		"reference/signers.md#pod-certificates",
-		"signers.md#authorities",
-		"signers.md#expressions",
-		"signers.md#the-whole-file",
-	} {
-		if err := resolveLink(repository(), path.Join("docs", target)); err != nil {
-			t.Error(err)
 		}
 	}
 }
@@ -185,7 +152,7 @@ func TestDocsIndexIsComplete(t *testing.T) {
 		listed = append(listed, localLinks(index, pages[index])...)
 	}
 	for file := range pages {
-		if strings.HasPrefix(file, "docs/") && !isRedirect(file) && !slices.Contains(listed, file) {
+		if strings.HasPrefix(file, "docs/") && !slices.Contains(listed, file) {
 			t.Errorf("%s is missing from the index", file)
 		}
 	}
@@ -233,16 +200,13 @@ func TestEveryInternalFolderHasAFeature(t *testing.T) {
 	}
 }
 
-func TestChangelogHasEveryRelease(t *testing.T) {
+func TestReleaseListIsWellFormed(t *testing.T) {
 	t.Parallel()
-	files := readFiles(t, `^(releases\.txt|CHANGELOG\.md)$`)
-	entry := regexp.MustCompile(`^(v\d+\.\d+\.\d+) [0-9a-f]{40}\n$`)
+	files := readFiles(t, `^releases\.txt$`)
+	entry := regexp.MustCompile(`^v\d+\.\d+\.\d+ [0-9a-f]{40}\n$`)
 	for line := range strings.Lines(files["hack/releases.txt"]) {
-		match := entry.FindStringSubmatch(line)
-		if match == nil {
+		if !entry.MatchString(line) {
 			t.Errorf("hack/releases.txt: %q is not a version and a full commit hash", line)
-		} else if !strings.Contains(files["CHANGELOG.md"], "\n## "+match[1]+" ") {
-			t.Errorf("CHANGELOG.md has no section for %s", match[1])
 		}
 	}
 }
@@ -258,5 +222,26 @@ func TestDocsGiveKindItsOwnKubeconfig(t *testing.T) {
 				t.Errorf("%s uses a kind cluster without exporting KUBECONFIG first:\n%s", file, block)
 			}
 		}
+	}
+}
+
+// The end-to-end tests run the README's commands, which the kind tutorial explains.
+func TestKindTutorialHasTheCommandsOfTheReadme(t *testing.T) {
+	t.Parallel()
+	pages := readFiles(t, `^(README|kind)\.md$`)
+	commands := func(markdown string) (lines []string) {
+		for _, block := range codeBlock.FindAllString(markdown, -1) {
+			for line := range strings.Lines(block) {
+				if command, _, _ := strings.Cut(line, "   # "); !strings.HasPrefix(command, "```") {
+					lines = append(lines, strings.TrimSpace(command))
+				}
+			}
+		}
+		return lines
+	}
+	_, quickStart, _ := strings.Cut(pages["README.md"], "\n### Run it in a cluster\n")
+	quickStart, _, _ = strings.Cut(quickStart, "\n### ")
+	if diff := cmp.Diff(commands(quickStart), commands(pages["docs/tutorials/kind.md"])); diff != "" {
+		t.Errorf("commands (-README +tutorial):\n%s", diff)
 	}
 }

@@ -314,7 +314,7 @@ func (c *leftoverCluster) testWatches(t *testing.T) {
 	}
 	mustSend(t, c.admin, call{method: http.MethodPatch, path: collection + "/old", contentType: mergePatch, body: "{metadata: {annotations: {note: again}}}"})
 	mustSend(t, c.tenant, creation(collection, leftoverManifest(revisionsIn, "last", "new")))
-	command := manualSection(t, "aggregated.md", "Outages")
+	command := manualSection(t, "aggregated.md", "Objects that outlive their namespace")
 	_, command, _ = strings.Cut(command, "kubectl annotate ")
 	command, _, _ = strings.Cut(command, "\n")
 	command = strings.NewReplacer("NAMESPACE", "stored", "RESOURCE", "controllerrevisions.apps.pinnace.dev", "NAME", "old").Replace(command)

@@ -36,7 +36,7 @@ func manualSection(t *testing.T, page, heading string) string {
 func outageRow(t *testing.T, unavailable string) map[string]bool {
 	t.Helper()
 	var headings []string
-	for line := range strings.Lines(manualSection(t, "aggregated.md", "Outages")) {
+	for line := range strings.Lines(manualSection(t, "availability.md", "Outages")) {
 		cells := strings.Split(strings.Trim(line, "| \n"), " | ")
 		if cells[0] == "Unavailable" {
 			headings = cells

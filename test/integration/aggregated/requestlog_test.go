@@ -87,7 +87,7 @@ func (l *requestLog) send(collection string, request func() rest.Result) rest.Re
 func (l *requestLog) expectDocumentedFailures(t *testing.T) {
 	t.Helper()
 	messages := map[string][]string{}
-	for line := range strings.Lines(manualSection(t, "aggregated-advanced.md", "Requests that can fail")) {
+	for line := range strings.Lines(manualSection(t, "availability.md", "Requests that can fail")) {
 		if cells := strings.Split(strings.Trim(line, "| \n"), " | "); len(cells) > 1 {
 			for _, quoted := range regexp.MustCompile("`(.+?)`").FindAllStringSubmatch(cells[1], -1) {
 				messages[cells[0]] = append(messages[cells[0]], quoted[1])

@@ -17,7 +17,7 @@ import (
 // documentedCommands returns the manual's commands from the one that matches first to the end of its block.
 func documentedCommands(t *testing.T, first string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/operations/aggregated.md")
+	page, err := os.ReadFile("../../../docs/operations/kustomize.md")
 	require.NoError(t, err)
 	commands := regexp.MustCompile("(?m)^" + first + "[^`]*").FindString(string(page))
 	if commands == "" {

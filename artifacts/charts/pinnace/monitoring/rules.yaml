@@ -173,7 +173,7 @@ groups:
       description: >-
         Check apiserver_resource_objects, apiserver_resource_size_estimate_bytes and apiserver_longrunning_requests. Delete
         unneeded objects, stop the client that opens too many watches, or raise the memory limit. See
-        docs/operations/standalone.md#memory.
+        docs/operations/capacity.md#memory.
 
   # A single error leaves the 5-minute window before "for" elapses. Health checks are excluded because they fail during startup.
   - alert: PinnaceErrors
@@ -247,7 +247,7 @@ groups:
       summary: '{{ $labels.signer }} cannot issue pod certificates ({{ $labels.job }}).'
       description: >-
         Pods that request one cannot start or renew it. Check the leader's log for a missing permission, a missing host API or an
-        expired CA. See docs/reference/signers.md#pod-certificates.
+        expired CA. See docs/reference/pod-certificates.md.
 
   # Only the leader counts pods, so the range bridges a change of leader. A renewal begins halfway through a certificate's lifetime.
   - alert: PinnacePodCertificateDenied
