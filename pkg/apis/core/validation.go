@@ -4,8 +4,6 @@
 package core
 
 import (
-	"time"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -65,8 +63,3 @@ func ValidateEvent(event *corev1.Event, controllerField string) field.ErrorList 
 	}
 	return errs
 }
-
-// IsSet reports whether the client sent a timestamp, even if that is 0001-01-01T00:00:00Z.
-//
-// Deprecated: Compare with time.Time{}.
-func IsSet(moment time.Time) bool { return moment != time.Time{} }
