@@ -115,7 +115,7 @@ linters:
         text: SA1019
         linters: [staticcheck]
       # The review strategies must keep the released name of their embedded field.
-      - path: ^pkg/registry/auth
+      - path: ^internal/standalone/registry/auth
         text: "SA1019: .*Question"
         linters: [staticcheck]
       # main and TestMain create the root context.

@@ -2,7 +2,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Writes all generated code from the declarations in pkg/apis. registry-gen is first, since it writes nothing where it finds a mistake.
+# Writes all generated code from the declarations in pkg/apis and internal/standalone/apis. registry-gen runs first, because it
+# writes nothing if a declaration is invalid.
 
 source "$(dirname "$0")/lib.sh"
 

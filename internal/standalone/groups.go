@@ -1,87 +1,56 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package standalone holds the kinds that standalone mode adds to those of pkg/registry. It serves ServiceAccounts unless the
-// test kinds bring kube-apiserver's, and webhook configurations only together with custom resources.
+// Package standalone holds the kinds that a cluster serves in aggregated mode, and that standalone mode must serve itself: the
+// core kinds, RBAC, Leases, Events, the review APIs and webhook configurations.
 //
 // They are declared and generated like the kinds in pkg/apis and pkg/registry, but in a tree of their own.
 package standalone
 
 import (
-	"errors"
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/registry/rest"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/kube-openapi/pkg/common"
 
-	"github.com/pinnace-io/pinnace/internal/standalone/generated/openapi"
-	optional "github.com/pinnace-io/pinnace/internal/standalone/registry"
+	standaloneopenapi "github.com/pinnace-io/pinnace/internal/standalone/generated/openapi"
+	standaloneregistry "github.com/pinnace-io/pinnace/internal/standalone/registry"
+	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// AddTo returns groups with the optional kinds added. Those of the core group join that group.
-func AddTo(groups []registry.Group) []registry.Group { return add(groups, optional.Groups()) }
-
-// AddWebhooksTo is like AddTo, but leaves out ServiceAccounts.
-func AddWebhooksTo(groups []registry.Group) []registry.Group {
-	return add(groups, slices.DeleteFunc(optional.Groups(), func(group registry.Group) bool { return group.Name == "" }))
-}
-
-// AddServiceAccountsTo is like AddTo, but leaves out webhook configurations.
-func AddServiceAccountsTo(groups []registry.Group) []registry.Group {
-	return add(groups, slices.DeleteFunc(optional.Groups(), func(group registry.Group) bool { return group.Name != "" }))
-}
-
-func add(groups, additions []registry.Group) []registry.Group {
-	groups = slices.Clone(groups)
-	for _, added := range additions {
-		if at := slices.IndexFunc(groups, func(g registry.Group) bool { return g.Name == added.Name }); at >= 0 && added.Name == "" {
-			groups[at] = union{groups[at], added}.group()
-		} else {
-			added.Definitions = openapi.GetOpenAPIDefinitions
-			groups = append(groups, added)
-		}
-	}
+// Groups returns the built-in groups that standalone mode serves by default, including those of pkg/registry. Their order is that
+// of discovery. The core group precedes events.k8s.io, which makes it the storage version of Events.
+func Groups() []registry.Group {
+	groups := slices.Concat(registry.Groups(), slices.DeleteFunc(standaloneregistry.Groups(), isWebhookGroup))
+	slices.SortFunc(groups, func(a, b registry.Group) int { return strings.Compare(cmp.Or(a.Name, "core"), cmp.Or(b.Name, "core")) })
 	return groups
 }
 
-// Provides reports whether the storage function of a group comes from AddTo.
+// WebhookGroup returns the group of webhook configurations, which is served only together with custom resources.
+func WebhookGroup() registry.Group {
+	groups := standaloneregistry.Groups()
+	return groups[slices.IndexFunc(groups, isWebhookGroup)]
+}
+
+func isWebhookGroup(group registry.Group) bool {
+	return group.Name == admissionregistrationv1.GroupName
+}
+
+// Definitions returns the OpenAPI schemas of all built-in groups, including those of pkg/registry.
+func Definitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
+	all := openapi.GetOpenAPIDefinitions(ref)
+	maps.Copy(all, standaloneopenapi.GetOpenAPIDefinitions(ref))
+	return all
+}
+
+// Provides reports whether the storage function of a group comes from this package.
 func Provides(group registry.Group) bool {
-	return slices.ContainsFunc(AddTo(registry.Groups()), func(ours registry.Group) bool {
+	return slices.ContainsFunc(append(standaloneregistry.Groups(), coreWithoutServiceAccounts()), func(ours registry.Group) bool {
 		return reflect.ValueOf(ours.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
 	})
-}
-
-// union holds two declarations of one API group that have different kinds.
-type union struct{ base, added registry.Group }
-
-func (u union) group() registry.Group {
-	group := u.base
-	group.Resources = slices.Concat(u.base.Resources, u.added.Resources)
-	group.Install, group.Storage = u.install, u.storage
-	group.Definitions = openapi.GetOpenAPIDefinitions // the server always has those of its built-in groups
-	return group
-}
-
-func (u union) install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
-	return errors.Join(u.base.Install(scheme, gv), u.added.Install(scheme, gv))
-}
-
-func (u union) storage(deps registry.Deps) (map[string]rest.Storage, error) {
-	endpoints, err := u.base.Storage(deps)
-	if err != nil {
-		return nil, err
-	}
-	added, err := u.added.Storage(deps)
-	if err != nil {
-		for _, endpoint := range endpoints {
-			endpoint.Destroy()
-		}
-		return nil, err
-	}
-	maps.Copy(endpoints, added)
-	return endpoints, nil
 }

@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -32,7 +33,7 @@ import (
 func TestNamesAreUnique(t *testing.T) {
 	t.Parallel()
 	groups, names := map[string]bool{}, map[string]resource.Resource{}
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		if groups[group.Name] {
 			t.Errorf("group %q is registered twice", group.Name)
 		}
@@ -126,7 +127,7 @@ func deps(t *testing.T, group registry.Group, err error) registry.Deps {
 
 func TestStorageHasEveryDeclaredEndpoint(t *testing.T) {
 	t.Parallel()
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		t.Run(group.GroupVersion().String(), func(t *testing.T) {
 			t.Parallel()
 			endpoints, err := group.Storage(deps(t, group, nil))
@@ -183,7 +184,7 @@ func checkNames(t *testing.T, endpoint rest.Storage, singular string, shortNames
 func TestStorageErrorIsReturned(t *testing.T) {
 	t.Parallel()
 	unreachable := errors.New("unreachable")
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		if !slices.ContainsFunc(group.Resources, resource.Resource.Stored) {
 			continue
 		}

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package registry lists the served API groups and their storage constructors. registry-gen generates that list. It also
-// generates pkg/registry/<group>/rest and each resource's storage package. The strategies in pkg/registry/<group>/<resource> are
-// hand-written.
+// Package registry lists the API groups that both modes serve, and their storage constructors. registry-gen generates that list.
+// It also generates pkg/registry/<group>/rest and each resource's storage package. The strategies in
+// pkg/registry/<group>/<resource> are hand-written.
 package registry
 
 import (
@@ -29,8 +29,8 @@ type Group struct {
 	// Storage builds the group's endpoints, keyed by "plural" and "plural/subresource". The caller must call Destroy
 	// on each.
 	Storage func(Deps) (map[string]rest.Storage, error)
-	// Definitions returns the OpenAPI schemas of the group's types. The schemas of the built-in groups are in
-	// pkg/generated/openapi.
+	// Definitions returns the OpenAPI schemas of the group's types. It is nil for the built-in groups, whose schemas
+	// the server always has.
 	Definitions common.GetOpenAPIDefinitions
 
 	// listedAsStored applies only while Storage is the function at the address declaredStorage.

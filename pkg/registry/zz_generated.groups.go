@@ -9,23 +9,11 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
-	"github.com/pinnace-io/pinnace/pkg/apis/authentication"
-	"github.com/pinnace-io/pinnace/pkg/apis/authorization"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
-	"github.com/pinnace-io/pinnace/pkg/apis/coordination"
-	"github.com/pinnace-io/pinnace/pkg/apis/core"
-	"github.com/pinnace-io/pinnace/pkg/apis/events"
 	"github.com/pinnace-io/pinnace/pkg/apis/pki"
-	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 	appsrest "github.com/pinnace-io/pinnace/pkg/registry/apps/rest"
-	authenticationrest "github.com/pinnace-io/pinnace/pkg/registry/authentication/rest"
-	authorizationrest "github.com/pinnace-io/pinnace/pkg/registry/authorization/rest"
 	certificatesrest "github.com/pinnace-io/pinnace/pkg/registry/certificates/rest"
-	coordinationrest "github.com/pinnace-io/pinnace/pkg/registry/coordination/rest"
-	corerest "github.com/pinnace-io/pinnace/pkg/registry/core/rest"
-	eventsrest "github.com/pinnace-io/pinnace/pkg/registry/events/rest"
 	pkirest "github.com/pinnace-io/pinnace/pkg/registry/pki/rest"
-	rbacrest "github.com/pinnace-io/pinnace/pkg/registry/rbac/rest"
 )
 
 // Groups lists every declared group, in package order.
@@ -35,36 +23,6 @@ func Groups() []Group {
 			Group: apps.Group(),
 			Storage: func(deps Deps) (map[string]rest.Storage, error) {
 				return appsrest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
-			Group: authentication.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return authenticationrest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
-			Group: authorization.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return authorizationrest.Provider{
 					Scheme:        deps.Scheme,
 					GroupVersion:  deps.GroupVersion,
 					Clock:         deps.Clock,
@@ -92,69 +50,9 @@ func Groups() []Group {
 			},
 		},
 		{
-			Group: coordination.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return coordinationrest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
-			Group: core.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return corerest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
-			Group: events.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return eventsrest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
 			Group: pki.Group(),
 			Storage: func(deps Deps) (map[string]rest.Storage, error) {
 				return pkirest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
-			Group: rbac.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return rbacrest.Provider{
 					Scheme:        deps.Scheme,
 					GroupVersion:  deps.GroupVersion,
 					Clock:         deps.Clock,

@@ -44,6 +44,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -255,7 +256,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 		c.serving.Disconnect = config.DrainedNotify()
 	}
 
-	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Groups))
+	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(standalone.Definitions, c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = c.buildHandlerChain
 	config.LongRunningFunc = endpoints.LongRunning(c.Served)

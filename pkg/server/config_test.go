@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -174,7 +174,7 @@ func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), others)
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
-	if len(c.Groups) != len(registry.Groups())+1 || len(c.Groups) != len(c.Served) {
+	if len(c.Groups) != len(standalone.Groups())+1 || len(c.Groups) != len(c.Served) {
 		t.Fatalf("got %d Groups and %d Served entries", len(c.Groups), len(c.Served))
 	}
 	if !c.Scheme.Recognizes(others.GroupVersion().WithKind("Ship")) {

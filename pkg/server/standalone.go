@@ -48,11 +48,11 @@ import (
 type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(_ context.Context, available []registry.Group) error {
-	if m.options.TestKinds() == nil { // the test kinds have ServiceAccounts, with tokens
-		available = standalone.AddServiceAccountsTo(available)
+	if m.options.TestKinds() != nil { // the test kinds have ServiceAccounts, with tokens
+		available = standalone.WithoutServiceAccounts(available)
 	}
 	if m.options.CustomResources {
-		available = standalone.AddWebhooksTo(available)
+		available = append(available, standalone.WebhookGroup())
 	}
 	m.Groups = available
 	for _, group := range available {

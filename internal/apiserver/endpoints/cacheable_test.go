@@ -13,15 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 func TestListCacheSkipsResourcesWithoutWatchCache(t *testing.T) {
 	t.Parallel()
 	var apis []API
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		apis = append(apis, API{Served: scheme.Native([]resource.Group{group.Group})[0], ServedAsStored: true})
 	}
 	cached := map[string]bool{}

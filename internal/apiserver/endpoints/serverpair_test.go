@@ -40,6 +40,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -76,7 +77,7 @@ func newServerPair(t *testing.T) *serverPair {
 	config.ExternalAddress, config.LoopbackClientConfig = "localhost:443", &clientrest.Config{}
 	config.EffectiveVersion = compatibility.DefaultBuildEffectiveVersion()
 	config.AdmissionControl, config.Authorization.Authorizer = admission.NewChainHandler(), authorizerfactory.NewAlwaysAllowAuthorizer()
-	openapi.Apply(config, s, served, openapi.Definitions(nil))
+	openapi.Apply(config, s, served, standalone.Definitions)
 	options := genericoptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
 	options.DefaultStorageMediaType = runtime.ContentTypeProtobuf
 	counted := storage.Wrap(backend.Decorator(), func(inner apistorage.Interface) apistorage.Interface {
@@ -91,7 +92,7 @@ func newServerPair(t *testing.T) *serverPair {
 
 	apps := slices.IndexFunc(served, func(group scheme.Served) bool { return group.As == appsv1.SchemeGroupVersion })
 	api := API{Served: served[apps], ServedAsStored: true}
-	api.Storage, err = registry.Groups()[apps].Storage(registry.Deps{
+	api.Storage, err = standalone.Groups()[apps].Storage(registry.Deps{
 		Scheme: s.Scheme, GroupVersion: api.As, Clock: clock.RealClock{}, RESTOptions: config.RESTOptionsGetter,
 	})
 	require.NoError(t, err)

@@ -21,6 +21,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -155,7 +156,7 @@ func (insp *inspection) groups(ctx context.Context) ([]group, error) {
 // suffixOf infers --api-group-suffix from a renamed group. It returns "" for a native or unknown group.
 func suffixOf(gv schema.GroupVersion) string {
 	first, suffix, _ := strings.Cut(gv.Group, ".")
-	for _, g := range registry.Groups() {
+	for _, g := range standalone.Groups() {
 		if native, _, _ := strings.Cut(g.Name, "."); native == first && g.Name != gv.Group {
 			return suffix
 		}

@@ -6,6 +6,7 @@ package doctor
 import (
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -21,7 +22,7 @@ type Server struct {
 
 func (s *Server) groups() []registry.Group {
 	if s == nil {
-		return registry.Groups()
+		return standalone.Groups()
 	}
 	return s.Groups
 }

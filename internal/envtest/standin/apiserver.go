@@ -53,7 +53,7 @@ func NewAPIServer(o *options.Options) *APIServer {
 
 // groups returns the API groups that the server serves, except the group of CRDs.
 func (s *APIServer) groups() []registry.Group {
-	return standalone.AddTo(s.options.Extension().AllGroups())
+	return append(s.options.Extension().AllGroups(), standalone.WebhookGroup())
 }
 
 // Check validates the flags without starting a server.

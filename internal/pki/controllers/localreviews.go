@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
-	"github.com/pinnace-io/pinnace/pkg/apis/authorization"
-	"github.com/pinnace-io/pinnace/pkg/registry/authorization/attributes"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/authorization"
+	"github.com/pinnace-io/pinnace/internal/standalone/registry/authorization/attributes"
 )
 
 // localReviews evaluates SubjectAccessReviews like the server's endpoint, but calls the authorizer directly.

@@ -10,9 +10,19 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/internal/standalone/apis/admissionregistration"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/authentication"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/authorization"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/coordination"
 	"github.com/pinnace-io/pinnace/internal/standalone/apis/core"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/events"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/rbac"
 	admissionregistrationrest "github.com/pinnace-io/pinnace/internal/standalone/registry/admissionregistration/rest"
+	authenticationrest "github.com/pinnace-io/pinnace/internal/standalone/registry/authentication/rest"
+	authorizationrest "github.com/pinnace-io/pinnace/internal/standalone/registry/authorization/rest"
+	coordinationrest "github.com/pinnace-io/pinnace/internal/standalone/registry/coordination/rest"
 	corerest "github.com/pinnace-io/pinnace/internal/standalone/registry/core/rest"
+	eventsrest "github.com/pinnace-io/pinnace/internal/standalone/registry/events/rest"
+	rbacrest "github.com/pinnace-io/pinnace/internal/standalone/registry/rbac/rest"
 	pinnaceregistry "github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -41,6 +51,51 @@ func Groups() []Group {
 			},
 		},
 		{
+			Group: authentication.Group(),
+			Storage: func(deps Deps) (map[string]rest.Storage, error) {
+				return authenticationrest.Provider{
+					Scheme:        deps.Scheme,
+					GroupVersion:  deps.GroupVersion,
+					Clock:         deps.Clock,
+					Authorizer:    deps.Authorizer,
+					Rules:         deps.Rules,
+					Authenticator: deps.Authenticator,
+					Audiences:     deps.Audiences,
+					TTL:           deps.TTL,
+				}.Storage(deps.RESTOptions)
+			},
+		},
+		{
+			Group: authorization.Group(),
+			Storage: func(deps Deps) (map[string]rest.Storage, error) {
+				return authorizationrest.Provider{
+					Scheme:        deps.Scheme,
+					GroupVersion:  deps.GroupVersion,
+					Clock:         deps.Clock,
+					Authorizer:    deps.Authorizer,
+					Rules:         deps.Rules,
+					Authenticator: deps.Authenticator,
+					Audiences:     deps.Audiences,
+					TTL:           deps.TTL,
+				}.Storage(deps.RESTOptions)
+			},
+		},
+		{
+			Group: coordination.Group(),
+			Storage: func(deps Deps) (map[string]rest.Storage, error) {
+				return coordinationrest.Provider{
+					Scheme:        deps.Scheme,
+					GroupVersion:  deps.GroupVersion,
+					Clock:         deps.Clock,
+					Authorizer:    deps.Authorizer,
+					Rules:         deps.Rules,
+					Authenticator: deps.Authenticator,
+					Audiences:     deps.Audiences,
+					TTL:           deps.TTL,
+				}.Storage(deps.RESTOptions)
+			},
+		},
+		{
 			Group: core.Group(),
 			Storage: func(deps Deps) (map[string]rest.Storage, error) {
 				return corerest.Provider{
@@ -55,5 +110,35 @@ func Groups() []Group {
 				}.Storage(deps.RESTOptions)
 			},
 		},
+		{
+			Group: events.Group(),
+			Storage: func(deps Deps) (map[string]rest.Storage, error) {
+				return eventsrest.Provider{
+					Scheme:        deps.Scheme,
+					GroupVersion:  deps.GroupVersion,
+					Clock:         deps.Clock,
+					Authorizer:    deps.Authorizer,
+					Rules:         deps.Rules,
+					Authenticator: deps.Authenticator,
+					Audiences:     deps.Audiences,
+					TTL:           deps.TTL,
+				}.Storage(deps.RESTOptions)
+			},
+		},
+		Group{
+			Group: rbac.Group(),
+			Storage: func(deps Deps) (map[string]rest.Storage, error) {
+				return rbacrest.Provider{
+					Scheme:        deps.Scheme,
+					GroupVersion:  deps.GroupVersion,
+					Clock:         deps.Clock,
+					Authorizer:    deps.Authorizer,
+					Rules:         deps.Rules,
+					Authenticator: deps.Authenticator,
+					Audiences:     deps.Audiences,
+					TTL:           deps.TTL,
+				}.Storage(deps.RESTOptions)
+			},
+		}.DeclareListedAsStored("roles", "clusterroles"),
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/pkg/registry"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 )
 
 // A normalization masks one kind of value that is expected to differ between servers. testdata/corpus/README.md documents each
@@ -476,7 +476,8 @@ func cell(cells []*Value, at int) *Value {
 
 func servedGroups() map[string][]string {
 	groups := map[string][]string{}
-	for _, group := range registry.Groups() {
+	// kube-apiserver's ServiceAccounts also have tokens.
+	for _, group := range standalone.WithoutServiceAccounts(standalone.Groups()) {
 		if !kubegroups.Contains(group.Name) {
 			continue
 		}

@@ -17,11 +17,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/core"
+	"github.com/pinnace-io/pinnace/internal/standalone/apis/rbac"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
-	"github.com/pinnace-io/pinnace/pkg/apis/core"
-	"github.com/pinnace-io/pinnace/pkg/apis/rbac"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
@@ -106,6 +106,7 @@ func TestKnownTypes(t *testing.T) {
 	core := map[string]string{
 		"Namespace": "v1.Namespace", "NamespaceList": "v1.NamespaceList", "Event": "v1.Event", "EventList": "v1.EventList",
 		"ConfigMap": "v1.ConfigMap", "ConfigMapList": "v1.ConfigMapList", "Secret": "v1.Secret", "SecretList": "v1.SecretList",
+		"ServiceAccount": "v1.ServiceAccount", "ServiceAccountList": "v1.ServiceAccountList",
 	}
 	roles, oldRoles := map[string]string{}, map[string]string{}
 	for _, kind := range []string{"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"} {

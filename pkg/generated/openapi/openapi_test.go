@@ -32,18 +32,21 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
+
+// builtinGroups includes the standalone groups, whose generated definitions are checked here too.
+func builtinGroups() []registry.Group { return append(standalone.Groups(), standalone.WebhookGroup()) }
 
 // served returns the definition names of every resource's client-facing types, and of the types that all API servers use.
 func served(t *testing.T) []string {
 	t.Helper()
 	var groups []resource.Group
-	for _, group := range registry.Groups() {
+	for _, group := range builtinGroups() {
 		groups = append(groups, group.Group)
 	}
 	s, err := scheme.New(scheme.Native(groups), scheme.Options{})
@@ -94,7 +97,7 @@ func upstreamDir(t *testing.T) string {
 func withoutEnums(t *testing.T) common.GetOpenAPIDefinitions {
 	t.Helper()
 	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.OpenAPIEnums, false)
-	return utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(openapi.GetOpenAPIDefinitions)
+	return utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(standalone.Definitions)
 }
 
 func readJSON(t *testing.T, name string, into any) {
@@ -146,7 +149,7 @@ func TestDefinitionsV3MatchUpstream(t *testing.T) {
 
 	upstream := map[string]map[string]any{}
 	documents := []string{"api", "api__v1", "apis", "apis__apps", "version"}
-	for _, group := range registry.Groups() {
+	for _, group := range builtinGroups() {
 		if clientscheme.Scheme.IsGroupRegistered(group.Name) && group.Name != "" {
 			documents = append(documents, "apis__"+group.Name+"__"+group.Version)
 		}
@@ -207,8 +210,9 @@ func schemaFunctions(t *testing.T, name string) map[string]string {
 func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	ours := schemaFunctions(t, "zz_generated.openapi.go")
+	maps.Copy(ours, schemaFunctions(t, "../../../internal/standalone/generated/openapi/zz_generated.openapi.go"))
 	upstream := schemaFunctions(t, filepath.Join(upstreamDir(t), "pkg", "generated", "openapi", "zz_generated.openapi.go"))
-	definitions := openapi.GetOpenAPIDefinitions(func(string) spec.Ref { return spec.Ref{} })
+	definitions := standalone.Definitions(func(string) spec.Ref { return spec.Ref{} })
 	if len(ours) != len(definitions) {
 		t.Errorf("got %d schema functions, want one for each of the %d definitions", len(ours), len(definitions))
 	}
@@ -230,7 +234,7 @@ func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 
 func TestNoUnusedDefinitions(t *testing.T) {
 	t.Parallel()
-	definitions := openapi.GetOpenAPIDefinitions(func(name string) spec.Ref { return spec.MustCreateRef("#/" + name) })
+	definitions := standalone.Definitions(func(name string) spec.Ref { return spec.MustCreateRef("#/" + name) })
 	reached := map[string]bool{}
 	for queue := served(t); len(queue) > 0; queue = queue[1:] {
 		name := queue[0]

@@ -20,6 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -89,7 +90,7 @@ type Controller struct {
 
 // AllGroups returns the enabled built-in API groups, followed by e.Groups.
 func (e Extension) AllGroups() []registry.Group {
-	builtin := slices.DeleteFunc(registry.Groups(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
+	builtin := slices.DeleteFunc(standalone.Groups(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
 	return append(builtin, e.Groups...)
 }
 

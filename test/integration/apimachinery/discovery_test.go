@@ -19,7 +19,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // aggregatedDiscovery is the Accept header for aggregated discovery (KEP-3352).
@@ -180,7 +179,7 @@ func discovered(r resource.Resource) map[string]any {
 func TestDiscoveryAggregated(t *testing.T) {
 	t.Parallel()
 	want := map[string]map[string]map[string]any{}
-	for _, group := range standalone.AddServiceAccountsTo(registry.Groups()) {
+	for _, group := range standalone.Groups() {
 		want[group.Name] = map[string]map[string]any{}
 		for _, r := range group.Resources {
 			want[group.Name][r.Plural] = discovered(r)

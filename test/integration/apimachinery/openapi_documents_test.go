@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
@@ -123,7 +124,8 @@ func servedPrefixes() []string {
 
 // isServedResource reports whether the path below a group version is empty or starts with a served resource.
 func isServedResource(name string) bool {
-	return name == "" || slices.ContainsFunc(registry.Groups(), func(group registry.Group) bool {
+	groups := standalone.WithoutServiceAccounts(standalone.Groups()) // kube-apiserver's also have tokens
+	return name == "" || slices.ContainsFunc(groups, func(group registry.Group) bool {
 		return slices.ContainsFunc(group.Resources, func(r resource.Resource) bool { return r.Plural == name })
 	})
 }

@@ -21,7 +21,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // kubectlVariable is the environment variable that selects a kubectl binary other than the one in PATH.
@@ -125,7 +124,7 @@ func TestOpenAPIResources(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	var want, got []string
-	for _, group := range standalone.AddServiceAccountsTo(registry.Groups()) {
+	for _, group := range standalone.Groups() {
 		for _, r := range group.Resources {
 			line := []string{r.Plural, strings.Join(r.ShortNames, ","), group.GroupVersion().String(), strconv.FormatBool(r.Namespaced), r.Kind,
 				strings.Join(r.Verbs, ","), strings.Join(r.Categories, ",")}

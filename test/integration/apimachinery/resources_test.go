@@ -24,12 +24,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 type example struct {
@@ -89,6 +89,14 @@ func examples() map[string]example {
 	return map[string]example{
 		"configmaps": data("/registry/configmaps/default/x"),
 		"secrets":    data("/registry/secrets/default/x"),
+		"serviceaccounts": {
+			stub: map[string]any{},
+			changes: map[string]any{
+				"metadata":                     map[string]any{"labels": map[string]any{"changed": "yes"}},
+				"automountServiceAccountToken": false,
+			},
+			key: "/registry/serviceaccounts/default/x",
+		},
 		"daemonsets.apps": {
 			stub: map[string]any{"spec": map[string]any{
 				"selector": map[string]any{"matchLabels": map[string]any{"app": "x"}},
@@ -231,7 +239,7 @@ func examples() map[string]example {
 var servedGroups, upstreamGroups = namedGroups()
 
 func namedGroups() (served, upstream []string) {
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		if group.Name == "" {
 			continue
 		}
@@ -244,7 +252,7 @@ func namedGroups() (served, upstream []string) {
 }
 
 func versionOf(name string) string {
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		if group.Name == name {
 			return group.Version
 		}
@@ -293,7 +301,7 @@ func (s servedResource) object(name string, body map[string]any) map[string]any 
 func everyResource(t *testing.T, body func(*testing.T, servedResource, example)) {
 	t.Helper()
 	rows := examples()
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		for _, r := range group.Resources {
 			if !r.Stored() {
 				continue // this resource stores no objects

@@ -34,11 +34,11 @@ import (
 	upstreamnamespace "k8s.io/kubernetes/pkg/registry/core/namespace"
 
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	eventstorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/event/storage"
+	namespacestorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/namespace/storage"
+	neweventstorage "github.com/pinnace-io/pinnace/internal/standalone/registry/events/event/storage"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	certificatesstorage "github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest/storage"
-	eventstorage "github.com/pinnace-io/pinnace/pkg/registry/core/event/storage"
-	namespacestorage "github.com/pinnace-io/pinnace/pkg/registry/core/namespace/storage"
-	neweventstorage "github.com/pinnace-io/pinnace/pkg/registry/events/event/storage"
 )
 
 const (

@@ -62,6 +62,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/core/namespace"
 	namespacestorage "k8s.io/kubernetes/pkg/registry/core/namespace/storage"
 	secretstorage "k8s.io/kubernetes/pkg/registry/core/secret/storage"
+	serviceaccountstorage "k8s.io/kubernetes/pkg/registry/core/serviceaccount/storage"
 	clusterrolestorage "k8s.io/kubernetes/pkg/registry/rbac/clusterrole/storage"
 	clusterrolebindingstorage "k8s.io/kubernetes/pkg/registry/rbac/clusterrolebinding/storage"
 	rolestorage "k8s.io/kubernetes/pkg/registry/rbac/role/storage"
@@ -70,6 +71,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -96,7 +98,7 @@ func serve(t *testing.T, rename func(string) string) []servedGroup {
 	t.Helper()
 	var groups []servedGroup
 	var names []scheme.Served
-	for _, group := range registry.Groups() {
+	for _, group := range standalone.Groups() {
 		as := schema.GroupVersion{Group: rename(group.Name), Version: group.Version}
 		groups = append(groups, servedGroup{Group: group, as: as, indexOptions: map[string]indexOptions{}})
 		names = append(names, scheme.Served{Group: group.Group, As: as})
@@ -166,6 +168,7 @@ func upstream() map[string]rest.Storage {
 		"leases":                              &leasestorage.REST{},
 		"configmaps":                          &configmapstorage.REST{},
 		"secrets":                             &secretstorage.REST{},
+		"serviceaccounts":                     &serviceaccountstorage.REST{},
 		"daemonsets":                          &daemonsetstorage.REST{},
 		"daemonsets/status":                   &daemonsetstorage.StatusREST{},
 		"controllerrevisions":                 &controllerrevisionstorage.REST{},
@@ -244,6 +247,9 @@ func TestEndpointInterfacesMatchUpstream(t *testing.T) {
 func TestDiscovery(t *testing.T) {
 	t.Parallel()
 	theirs := upstreamDiscovery(t)
+	accounts := theirs["/serviceaccounts"]
+	accounts.Subresources = nil // Pinnace issues no tokens
+	theirs["/serviceaccounts"] = accounts
 	for name, rename := range map[string]func(string) string{"native": native, "renamed": renamed} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -428,6 +434,7 @@ func TestDeletion(t *testing.T) {
 		"secrets":                    {},
 		"leases":                     {},
 		"namespaces":                 {Returns: true},
+		"serviceaccounts":            {Returns: true},
 	}
 	got := map[string]deletion{}
 	for _, group := range upstreams(t, native) {

@@ -21,7 +21,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
-	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -99,7 +98,7 @@ func reverseDomain(domain string) string {
 
 // Definitions merges the built-in definitions with those of out-of-tree groups. The built-in ones take precedence, because a
 // group's copy of a shared type may be incomplete.
-func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
+func Definitions(builtin common.GetOpenAPIDefinitions, groups []registry.Group) common.GetOpenAPIDefinitions {
 	return func(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 		all := map[string]common.OpenAPIDefinition{}
 		for _, group := range groups {
@@ -121,7 +120,7 @@ func Definitions(groups []registry.Group) common.GetOpenAPIDefinitions {
 				}
 			}
 		}
-		maps.Copy(all, openapi.GetOpenAPIDefinitions(ref))
+		maps.Copy(all, builtin(ref))
 		return all
 	}
 }

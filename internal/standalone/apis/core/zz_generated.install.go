@@ -17,16 +17,36 @@ import (
 )
 
 // Install registers the group's types under both gv and the internal (hub) version of gv's
-// group. It also registers declarative validations.
+// group. It also registers field selector labels, defaults and declarative validations.
 func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 	hub := schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}
 	for _, version := range []schema.GroupVersion{gv, hub} {
 		scheme.AddKnownTypes(version,
+			&corev1.Namespace{},
+			&corev1.NamespaceList{},
+			&corev1.Event{},
+			&corev1.EventList{},
+			&corev1.ConfigMap{},
+			&corev1.ConfigMapList{},
+			&corev1.Secret{},
+			&corev1.SecretList{},
 			&corev1.ServiceAccount{},
 			&corev1.ServiceAccountList{},
 		)
 	}
 	metav1.AddToGroupVersion(scheme, gv)
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Namespace"), namespaceLabel); err != nil {
+		return fmt.Errorf("registering field labels for Namespace: %w", err)
+	}
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Event"), eventLabel); err != nil {
+		return fmt.Errorf("registering field labels for Event: %w", err)
+	}
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("Secret"), secretLabel); err != nil {
+		return fmt.Errorf("registering field labels for Secret: %w", err)
+	}
+	if err := RegisterDefaults(scheme); err != nil {
+		return fmt.Errorf("registering defaults: %w", err)
+	}
 	if err := RegisterValidations(scheme); err != nil {
 		return fmt.Errorf("registering validations: %w", err)
 	}
@@ -41,8 +61,108 @@ func Group() resource.Group {
 		Install:        Install,
 		StandaloneOnly: true,
 		Resources: []resource.Resource{
+			namespaceResource(),
+			eventResource(),
+			configMapResource(),
+			secretResource(),
 			serviceAccountResource(),
 		},
+	}
+}
+
+// namespaceResource describes namespaces.
+func namespaceResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "Namespace",
+		Plural:           "namespaces",
+		Singular:         "namespace",
+		ShortNames:       []string{"ns"},
+		Verbs:            []string{"create", "delete", "get", "list", "patch", "update", "watch"},
+		ResetFields:      []string{"status"},
+		SelectableFields: []string{"status.phase"},
+		Subresources: []resource.Subresource{
+			{Name: "status", Verbs: []string{"get", "patch", "update"}, ResetFields: []string{"spec"}},
+			{Name: "finalize", Verbs: []string{"update"}, ResetFields: []string{"status"}},
+		},
+		New:     func() runtime.Object { return &corev1.Namespace{} },
+		NewList: func() runtime.Object { return &corev1.NamespaceList{} },
+	}
+}
+
+// namespaceLabel accepts the field selector labels that namespaces support.
+func namespaceLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "status.phase":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
+	}
+}
+
+// eventResource describes events.
+func eventResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "Event",
+		Plural:           "events",
+		Singular:         "event",
+		Namespaced:       true,
+		ShortNames:       []string{"ev"},
+		Verbs:            []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		Transient:        true,
+		SelectableFields: []string{"involvedObject.kind", "involvedObject.namespace", "involvedObject.name", "involvedObject.uid", "involvedObject.apiVersion", "involvedObject.resourceVersion", "involvedObject.fieldPath", "reason", "reportingComponent", "source", "type"},
+		New:              func() runtime.Object { return &corev1.Event{} },
+		NewList:          func() runtime.Object { return &corev1.EventList{} },
+	}
+}
+
+// eventLabel accepts the field selector labels that events support.
+func eventLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "metadata.namespace", "involvedObject.kind", "involvedObject.namespace", "involvedObject.name", "involvedObject.uid", "involvedObject.apiVersion", "involvedObject.resourceVersion", "involvedObject.fieldPath", "reason", "reportingComponent", "source", "type":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
+	}
+}
+
+// configMapResource describes configmaps.
+func configMapResource() resource.Resource {
+	return resource.Resource{
+		Kind:       "ConfigMap",
+		Plural:     "configmaps",
+		Singular:   "configmap",
+		Namespaced: true,
+		ShortNames: []string{"cm"},
+		Verbs:      []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		New:        func() runtime.Object { return &corev1.ConfigMap{} },
+		NewList:    func() runtime.Object { return &corev1.ConfigMapList{} },
+	}
+}
+
+// secretResource describes secrets.
+func secretResource() resource.Resource {
+	return resource.Resource{
+		Kind:             "Secret",
+		Plural:           "secrets",
+		Singular:         "secret",
+		Namespaced:       true,
+		Verbs:            []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		SelectableFields: []string{"type"},
+		New:              func() runtime.Object { return &corev1.Secret{} },
+		NewList:          func() runtime.Object { return &corev1.SecretList{} },
+		Normalize: func(obj runtime.Object) error {
+			return NormalizeSecret(obj.(*corev1.Secret))
+		},
+	}
+}
+
+// secretLabel accepts the field selector labels that secrets support.
+func secretLabel(label, value string) (string, string, error) {
+	switch label {
+	case "metadata.name", "metadata.namespace", "type":
+		return label, value, nil
+	default:
+		return "", "", fmt.Errorf("field label not supported: %s", label)
 	}
 }
 

@@ -7,6 +7,7 @@
 package rest
 
 import (
+	"maps"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -17,6 +18,14 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/standalone/registry/core/configmap"
+	configmapstorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/configmap/storage"
+	"github.com/pinnace-io/pinnace/internal/standalone/registry/core/event"
+	eventstorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/event/storage"
+	"github.com/pinnace-io/pinnace/internal/standalone/registry/core/namespace"
+	namespacestorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/namespace/storage"
+	"github.com/pinnace-io/pinnace/internal/standalone/registry/core/secret"
+	secretstorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/secret/storage"
 	"github.com/pinnace-io/pinnace/internal/standalone/registry/core/serviceaccount"
 	serviceaccountstorage "github.com/pinnace-io/pinnace/internal/standalone/registry/core/serviceaccount/storage"
 )
@@ -39,7 +48,95 @@ type Provider struct {
 
 // Storage returns the endpoints, keyed by "plural" and "plural/subresource". On error, no store is left open.
 func (p Provider) Storage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
-	return p.serviceAccountStorage(getter)
+	endpoints := map[string]rest.Storage{}
+	for _, resource := range []func(generic.RESTOptionsGetter) (map[string]rest.Storage, error){
+		p.namespaceStorage,
+		p.eventStorage,
+		p.configMapStorage,
+		p.secretStorage,
+		p.serviceAccountStorage,
+	} {
+		added, err := resource(getter)
+		if err != nil {
+			for _, endpoint := range endpoints {
+				endpoint.Destroy()
+			}
+			return nil, err
+		}
+		maps.Copy(endpoints, added)
+	}
+	return endpoints, nil
+}
+
+// namespaceStorage returns the endpoints of namespaces.
+func (p Provider) namespaceStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	strategy := namespace.NewStrategy()
+	storage, err := namespacestorage.NewStorage(getter, namespacestorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     strategy,
+		Status:       namespace.NewStatusStrategy(strategy),
+		Finalize:     namespace.NewFinalizeStrategy(strategy),
+		Columns:      namespace.NewColumns(p.Clock),
+		Clock:        p.Clock,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"namespaces":          storage.Namespace,
+		"namespaces/status":   storage.Status,
+		"namespaces/finalize": storage.Finalize,
+	}, nil
+}
+
+// eventStorage returns the endpoints of events.
+func (p Provider) eventStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := eventstorage.NewStorage(getter, eventstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     event.NewStrategy(),
+		Columns:      event.NewColumns(p.Clock),
+		TTL:          p.TTL,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"events": storage.Event,
+	}, nil
+}
+
+// configMapStorage returns the endpoints of configmaps.
+func (p Provider) configMapStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := configmapstorage.NewStorage(getter, configmapstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     configmap.NewStrategy(),
+		Columns:      configmap.NewColumns(p.Clock),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"configmaps": storage.ConfigMap,
+	}, nil
+}
+
+// secretStorage returns the endpoints of secrets.
+func (p Provider) secretStorage(getter generic.RESTOptionsGetter) (map[string]rest.Storage, error) {
+	storage, err := secretstorage.NewStorage(getter, secretstorage.Config{
+		Scheme:       p.Scheme,
+		GroupVersion: p.GroupVersion,
+		Strategy:     secret.NewStrategy(),
+		Columns:      secret.NewColumns(p.Clock),
+	})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]rest.Storage{
+		"secrets": storage.Secret,
+	}, nil
 }
 
 // serviceAccountStorage returns the endpoints of serviceaccounts.
