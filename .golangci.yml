@@ -114,10 +114,6 @@ linters:
       - path: _test\.go$
         text: SA1019
         linters: [staticcheck]
-      # The review strategies must keep the released name of their embedded field.
-      - path: ^internal/standalone/registry/auth
-        text: "SA1019: .*Question"
-        linters: [staticcheck]
       # main and TestMain create the root context.
       - path: (^cmd/.*main\.go|main_test\.go)$
         linters: [forbidigo]

@@ -17,8 +17,8 @@ import (
 
 // Strategy implements SelfSubjectReview.
 type Strategy struct {
-	strategy.Question[*authenticationv1.SelfSubjectReview] // kept for Go API compatibility; new code embeds ReviewBase
-	clock                                                  clock.PassiveClock
+	strategy.ReviewBase[*authenticationv1.SelfSubjectReview]
+	clock clock.PassiveClock
 }
 
 // NewStrategy returns a strategy that takes the response's creationTimestamp from c.

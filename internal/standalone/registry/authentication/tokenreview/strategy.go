@@ -19,9 +19,9 @@ import (
 
 // Strategy implements TokenReview with the server's authenticator.
 type Strategy struct {
-	strategy.Question[*authenticationv1.TokenReview] // kept for Go API compatibility; new code embeds ReviewBase
-	authenticator                                    authenticator.Request
-	audiences                                        authenticator.Audiences
+	strategy.ReviewBase[*authenticationv1.TokenReview]
+	authenticator authenticator.Request
+	audiences     authenticator.Audiences
 }
 
 // NewStrategy returns the TokenReview strategy. The given audiences are used for reviews that do not set spec.audiences.

@@ -20,8 +20,8 @@ import (
 
 // Strategy implements LocalSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.LocalSubjectAccessReview] // kept for Go API compatibility; new code embeds ReviewBase
-	authorizer                                                   authorizer.Authorizer
+	strategy.ReviewBase[*authorizationv1.LocalSubjectAccessReview]
+	authorizer authorizer.Authorizer
 }
 
 // NewStrategy returns a strategy that uses the given authorizer.

@@ -19,8 +19,8 @@ import (
 
 // Strategy implements SelfSubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SelfSubjectAccessReview] // kept for Go API compatibility; new code embeds ReviewBase
-	authorizer                                                  authorizer.Authorizer
+	strategy.ReviewBase[*authorizationv1.SelfSubjectAccessReview]
+	authorizer authorizer.Authorizer
 }
 
 // NewStrategy returns a strategy that checks access with the given authorizer.

@@ -16,8 +16,8 @@ import (
 
 // Strategy implements SelfSubjectRulesReview with the server's rule resolver.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SelfSubjectRulesReview] // kept for Go API compatibility; new code embeds ReviewBase
-	rules                                                      authorizer.RuleResolver
+	strategy.ReviewBase[*authorizationv1.SelfSubjectRulesReview]
+	rules authorizer.RuleResolver
 }
 
 // NewStrategy returns a strategy that looks up permissions with the given rule resolver.

@@ -17,8 +17,8 @@ import (
 
 // Strategy implements SubjectAccessReview with the server's authorizer.
 type Strategy struct {
-	strategy.Question[*authorizationv1.SubjectAccessReview] // kept for Go API compatibility; new code embeds ReviewBase
-	authorizer                                              authorizer.Authorizer
+	strategy.ReviewBase[*authorizationv1.SubjectAccessReview]
+	authorizer authorizer.Authorizer
 }
 
 // NewStrategy returns a strategy that uses the given authorizer to check access.
