@@ -8,7 +8,8 @@
 
 source "$(dirname "$0")/lib.sh"
 
-minimums="pkg/apis,pkg/registry=${MINIMUM:-90} internal/pki/ca=75 internal/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
+minimums="pkg/apis,pkg/registry,internal/standalone,internal/kube/builtin,internal/pki/signers=${MINIMUM:-90}"
+minimums+=" internal/pki/ca=75 internal/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
 minimums+=" internal/pki/acme=75 internal/pki/grants=75 internal/pki/grantstate=75 internal/pki/issuance=75"
 
 # A line of the profile is "file:from,to statements count". Every test binary repeats all of them.

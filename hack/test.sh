@@ -20,12 +20,17 @@ status=0
 # linking, which takes seconds for each test binary that contains a server.
 quick=(
   ./test/integration/{docs,csr,daemonset} ./cmd/registry-gen/... ./pkg/registry/{apps,certificates}/... ./pkg/apis/...
-  ./internal/testing/architecture
+  ./internal/{standalone/apis/...,kube/builtin,pki/signers,testing/architecture}
 )
 # In these packages, -short skips only the tests of the full run, so the gate does not run them a second time.
 whole_in_quick=(./test/integration/{csr,daemonset} ./cmd/registry-gen/... ./pkg/registry/{apps,certificates}/... ./pkg/apis/{apps,certificates,podtemplate})
 # The coverage gate applies to these packages; see hack/cover.sh.
-covered=(./pkg/apis/... ./pkg/registry/... ./internal/pki/... ./internal/cli/...)
+covered=(./pkg/{apis,registry}/... ./internal/standalone/{apis,registry}/... ./internal/kube/builtin ./internal/{certs,pki,cli}/...)
+# No minimum applies to these packages within them, and their tests do not count for the others.
+uncounted=(
+  ./internal/standalone/{apis,registry}/admissionregistration/... ./internal/standalone/{apis/validation,registry,registry/core/serviceaccount/...}
+  ./internal/pki/{csr/...,servercerts,signing} ./internal/cli/doctor
+)
 # Packages start in the order given. These go first, so that the others run while they wait.
 longest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./test/... ./internal/testing/parity)
 # ACME, grants and issuance work only inside a server, so the gate also counts these tests, which run one in their process.
@@ -59,6 +64,8 @@ except() {
   go list "${wanted[@]}" | grep -Fxv -f <(go list "${@:2}")
 }
 
+covered_packages() { except "${covered[@]}" -- "${uncounted[@]}"; }
+
 # concurrent_packages prints the packages whose code or unit tests start goroutines. In the others, the race detector would
 # mainly multiply the time of sequential loops.
 concurrent_packages() {
@@ -83,8 +90,11 @@ build_binary() {
 
 test_covered() {
   local counted
+  # Each package's result repeats this flag, so it has the few patterns, and the uncounted packages are removed afterwards.
   counted=-coverpkg=$(IFS=, && echo "${covered[*]}")
-  go_test cover -coverprofile=bin/cover.out "$counted" "${covered[@]}" "$@"
+  # shellcheck disable=SC2046 # import paths have no spaces
+  go_test cover -coverprofile=bin/cover-unit.out "$counted" $(covered_packages) "$@"
+  grep -v -f <(go list -f '^{{.ImportPath}}/[^/]*:' "${uncounted[@]}") bin/cover-unit.out >bin/cover.out || status=1
   go_test cover-server -coverprofile=bin/cover-server.out "$counted" ./test/integration/pki "$@" -run="$in_process"
   grep -E '/internal/pki/(acme|grants|grantstate|issuance)/' bin/cover-server.out >>bin/cover.out || status=1
   hack/cover.sh bin/cover.out || status=1
@@ -109,7 +119,9 @@ test_gate() {
 }
 
 test_all() {
-  local flag plain=() race=false skip=$alone tested=("${covered[@]}")
+  local flag plain=() race=false skip=$alone tested
+  # shellcheck disable=SC2207 # import paths have no spaces
+  tested=($(covered_packages))
   for flag; do
     if [[ $flag == -race ]]; then race=true; else plain+=("$flag"); fi
     if [[ $flag == -skip=* ]]; then skip+="|${flag#*=}"; fi
