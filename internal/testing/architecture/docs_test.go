@@ -187,15 +187,14 @@ func TestDocsLinkedTestsExist(t *testing.T) {
 func TestEveryInternalFolderHasAFeature(t *testing.T) {
 	skipStyleIfShort(t)
 	t.Parallel()
-	table, _, _ := strings.Cut(readFiles(t, `^architecture\.md$`)[layersPage], "\n### ")
-	linked := localLinks(layersPage, table)
+	rows := readLayers(t)
 	folders, err := fs.Glob(repository(), "internal/*")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, folder := range folders {
-		if !slices.Contains(linked, folder) {
-			t.Errorf("%s is missing from the feature table in %s", folder, layersPage)
+		if _, listed := rows[folder]; !listed {
+			t.Errorf("%s is missing from the table in %s", folder, layersPage)
 		}
 	}
 }

@@ -96,7 +96,7 @@ func TestGenericCodeNamesNoKind(t *testing.T) {
 	declaration := regexp.MustCompile(`Kind: +("\w+"),\s+Plural: +("\w+")`)
 	names := map[string]bool{}
 	for file, source := range sources {
-		if isWithin(file, "pkg/apis") && filepath.Base(file) == "zz_generated.install.go" {
+		if isWithinAny(file, "pkg/apis", "internal/standalone/apis") && filepath.Base(file) == "zz_generated.install.go" {
 			for _, match := range declaration.FindAllStringSubmatch(source, -1) {
 				names[match[1]], names[match[2]] = true, true
 			}
@@ -129,7 +129,7 @@ func TestEveryPackageHasALayer(t *testing.T) {
 		path := strings.TrimPrefix(p.ImportPath, modulePath+"/")
 		// Package pkg has only a comment. A row for it would cover every package below it.
 		if p.ours() && path != "pkg" && !isTestSupport(path) && rows.component(path) == "" {
-			t.Errorf("%s is missing from the package table in %s", path, layersPage)
+			t.Errorf("%s is missing from the table in %s", path, layersPage)
 		}
 	}
 }
@@ -187,26 +187,39 @@ func TestCheckImport(t *testing.T) {
 		from, to, want string
 	}{
 		"down":                     {"pkg/server", "pkg/registry/apps/rest", ""},
-		"down over several layers": {"pkg/envtest", "pkg/apis/core", ""},
-		"within a component":       {"pkg/registry/core/rest", "pkg/registry/table", ""},
-		"another module":           {"pkg/apis/core", "!k8s.io/api/core/v1", ""},
+		"down over several layers": {"pkg/envtest", "pkg/apis/apps", ""},
+		"within a component":       {"pkg/registry/apps/rest", "pkg/registry/table", ""},
+		"within a row":             {"internal/standalone/registry/core/rest", "pkg/registry/table", ""},
+		"another module":           {"pkg/apis/apps", "!k8s.io/api/core/v1", ""},
 		"generated code to types":  {"pkg/generated/openapi", "pkg/apis/fleet/v1", ""},
 		"a dependency's import":    {"!k8s.io/apiserver", "!k8s.io/kubernetes/pkg/apis/core", ""},
 		"up": {
-			"pkg/apis/core", "pkg/registry/table",
-			"pkg/apis/core imports pkg/registry/table, but pkg/registry is not below pkg/apis in " + layersPage,
+			"pkg/apis/apps", "pkg/registry/table",
+			"pkg/apis/apps imports pkg/registry/table, but pkg/registry is not below pkg/apis in " + layersPage,
 		},
 		"up to the server": {
 			"internal/controllers/namespace", "pkg/server/options",
-			"internal/controllers/namespace imports pkg/server/options, but pkg/server is not below internal/controllers in " + layersPage,
+			"internal/controllers/namespace imports pkg/server/options, but pkg/server is not below internal/controllers/namespace in " + layersPage,
 		},
 		"within a layer": {
-			"pkg/registry/core/namespace", "pkg/admission/lifecycle",
-			"pkg/registry/core/namespace imports pkg/admission/lifecycle, but pkg/admission is not below pkg/registry in " + layersPage,
+			"pkg/registry/apps/daemonset", "pkg/admission/lifecycle",
+			"pkg/registry/apps/daemonset imports pkg/admission/lifecycle, but pkg/admission is not below pkg/registry in " + layersPage,
 		},
 		"up from a nested component": {
-			"internal/certs", "internal/pki/revocation",
-			"internal/certs imports internal/pki/revocation, but internal/pki is not below internal/certs in " + layersPage,
+			"internal/pki/ca/keyring", "internal/pki/revocation",
+			"internal/pki/ca/keyring imports internal/pki/revocation, but internal/pki is not below internal/pki/ca/keyring in " + layersPage,
+		},
+		"between libraries": {
+			"internal/kube/builtin", "internal/kube/kubegroups",
+			"internal/kube/builtin imports internal/kube/kubegroups, but is a library in " + layersPage,
+		},
+		"a standalone strategy to admission": {
+			"internal/standalone/registry/rbac/role", "pkg/admission",
+			"internal/standalone/registry/rbac/role imports pkg/admission, but pkg/admission is not below internal/standalone/registry in " + layersPage,
+		},
+		"a standalone kind in pkg": {
+			"pkg/registry/table", "internal/standalone/apis/core",
+			"pkg/registry/table imports internal/standalone/apis/core, which is only for standalone mode",
 		},
 		"test support": {
 			"cmd/pinnace", "internal/testing/gen",
@@ -257,7 +270,7 @@ func TestCheckImport(t *testing.T) {
 
 func TestComponent(t *testing.T) {
 	t.Parallel()
-	rows := layers{"pkg/server": 0, "internal/apiserver/listcache": 1}
+	rows := layers{"pkg/server": {}, "internal/apiserver": {}, "internal/apiserver/listcache": {}}
 	for path, want := range map[string]string{
 		"pkg/server/options": "pkg/server", "internal/apiserver/listcache": "internal/apiserver/listcache", "pkg/serverless": "", "pkg": "",
 	} {

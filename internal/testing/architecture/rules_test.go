@@ -19,28 +19,39 @@ const (
 	useTraits  = "but must serve all kinds alike; use storagetraits.Declare beside the kind's declaration"
 )
 
-// layers maps each directory in the architecture page's package table to its row. Row 0 is the top.
-type layers map[string]int
+// place is the position of a directory in the architecture page's table. Layer 0 is the top.
+type place struct {
+	layer, row int
+	library    bool
+}
 
-// readLayers parses the package table, so that the page and the check cannot disagree.
+// layers maps each directory in that table to its place.
+type layers map[string]place
+
+// readLayers parses the table, so that the page and the check cannot disagree.
 func readLayers(t *testing.T) layers {
 	t.Helper()
 	page, err := fs.ReadFile(repository(), layersPage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(page), "\n## Packages\n")
+	_, section, _ := strings.Cut(string(page), "\n## The tree\n")
 	section, _, _ = strings.Cut(section, "\n#")
-	rows, row := layers{}, -1
+	rows, at := layers{}, place{}
 	for _, cells := range regexp.MustCompile(`(?m)^\|([^|]*)\|([^|]*)\|`).FindAllStringSubmatch(section, -1) {
-		if strings.TrimSpace(cells[1]) != "" { // a row without a name continues the layer
-			row++
+		at.row++
+		if name := strings.TrimSpace(cells[1]); name != "" { // a row without a name continues the layer
+			at.layer++
+			at.library = name == "Libraries"
 		}
-		for _, dir := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(cells[2], -1) {
-			if _, err := fs.Stat(repository(), dir[1]); err != nil {
+		for _, dir := range localLinks(layersPage, cells[2]) {
+			if _, err := fs.Stat(repository(), dir); err != nil {
 				t.Errorf("%s: %v", layersPage, err)
 			}
-			rows[dir[1]] = row
+			if _, listed := rows[dir]; listed {
+				t.Errorf("%s lists %s twice", layersPage, dir)
+			}
+			rows[dir] = at
 		}
 	}
 	return rows
@@ -58,6 +69,10 @@ func (l layers) component(path string) string {
 }
 
 func isWithin(path, dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }
+
+func isWithinAny(path string, dirs ...string) bool {
+	return slices.ContainsFunc(dirs, func(dir string) bool { return isWithin(path, dir) })
+}
 
 // isTestSupport reports whether a package exists only for tests and development tools. It may import any layer.
 func isTestSupport(path string) bool {
@@ -78,7 +93,7 @@ func (l layers) checkImport(from, to string) string {
 	if isWithin(to, kubernetes) && !slices.Contains(adapters, source) {
 		return fmt.Sprintf("%s imports %s, which only %s may import", source, to, strings.Join(adapters, " and "))
 	}
-	if isWithin(to, "k8s.io/client-go/kubernetes") && (isWithin(source, "internal/pki/servercerts") || isWithin(source, "internal/etcd")) {
+	if isWithin(to, "k8s.io/client-go/kubernetes") && isWithinAny(source, "internal/pki/servercerts", "internal/pki/signing", "internal/etcd") {
 		return fmt.Sprintf("%s imports %s, but must not use a Kubernetes client", source, to)
 	}
 	if isGeneric(source) && hasKinds(to) {
@@ -94,11 +109,17 @@ func (l layers) checkImport(from, to string) string {
 		return fmt.Sprintf("%s imports %s, which is for tests", source, target)
 	case linksTestKinds(target) && !linksTestKinds(source):
 		return fmt.Sprintf("%s imports %s, which custom servers and users of pkg/envtest must not link", source, target)
-	case upper == lower, upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
+	case upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
+		return ""
+	case l[upper].library:
+		return fmt.Sprintf("%s imports %s, but is a library in %s", source, target, layersPage)
+	case isWithinAny(source, "pkg/apis", "pkg/registry") && isWithin(target, "internal/standalone"):
+		return fmt.Sprintf("%s imports %s, which is only for standalone mode", source, target)
+	case l[upper].row == l[lower].row:
 		return ""
 	case upper == "pkg/admission" && lower == "internal/authz": // Allowed, because admission plugins authorize the use of signers.
 		return ""
-	case l[upper] >= l[lower]:
+	case l[upper].layer >= l[lower].layer:
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
 	}
 	return ""
@@ -106,10 +127,8 @@ func (l layers) checkImport(from, to string) string {
 
 // isGeneric reports whether a path belongs to the storage and endpoint code that all kinds share.
 func isGeneric(path string) bool {
-	return slices.ContainsFunc([]string{
-		"internal/apiserver/storage", "internal/apiserver/endpoints", "internal/etcd", "internal/kube/storagetraits",
-		"internal/etcd", "internal/apiserver/listcache", "internal/apiserver/sharedwatch",
-	}, func(dir string) bool { return isWithin(path, dir) })
+	return isWithinAny(path, "internal/apiserver/storage", "internal/apiserver/endpoints", "internal/etcd", "internal/kube/storagetraits",
+		"internal/apiserver/listcache", "internal/apiserver/sharedwatch")
 }
 
 // hasKinds reports whether an imported package defines or declares kinds that can be stored.
@@ -118,9 +137,8 @@ func hasKinds(path string) bool {
 	if path == "pkg/apis/resource" || path == "pkg/apis/scheme" || isWithin(path, "k8s.io/api/apidiscovery") {
 		return false
 	}
-	return slices.ContainsFunc([]string{
-		"pkg/apis", "internal/standalone", "k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis",
-	}, func(dir string) bool { return isWithin(path, dir) })
+	return isWithinAny(path, "pkg/apis", "internal/standalone", "internal/kube/builtin", "internal/pki/signers",
+		"k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis")
 }
 
 func linksTestKinds(path string) bool {
