@@ -69,7 +69,8 @@ func (s Set) Prepare(ctx context.Context) error {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		if text, _ := userfile.Text(content); strings.Contains(text, "PRIVATE KEY-----") {
+		// Without its NULs, UTF-16 matches too, also in a file that userfile.Text rejects.
+		if strings.Contains(strings.ReplaceAll(string(content), "\x00", ""), "PRIVATE KEY-----") {
 			return fmt.Errorf("%s would be overwritten, but holds a private key: move the key to its own file", path)
 		}
 	}

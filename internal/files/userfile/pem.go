@@ -41,7 +41,7 @@ func decodePEM(content []byte) ([]block, error) {
 		return nil, err
 	}
 	var s pemScanner
-	for line := range strings.Lines(strings.ReplaceAll(text, byteOrderMark, "")) {
+	for line := range strings.Lines(text) {
 		s.line++
 		for rest := strings.TrimSpace(line); rest != ""; rest = strings.TrimSpace(rest) {
 			scan := s.scanText

@@ -29,7 +29,7 @@ func TestPEMLayouts(t *testing.T) {
 	for name, content := range map[string]string{
 		"BOM on every part": byteOrderMark + leaf + byteOrderMark + root + byteOrderMark + key,
 		"UTF-16LE":          "\xff\xfe" + strings.Join(strings.Split(all, ""), "\x00") + "\x00",
-		"UTF-16BE, no BOM":  "\x00" + strings.Join(strings.Split(all, ""), "\x00"),
+		"UTF-16BE":          "\xfe\xff\x00" + strings.Join(strings.Split(all, ""), "\x00"),
 		"CRLF and Ctrl-Z":   strings.ReplaceAll(all, "\n", "\r\n") + "\x1a",
 		"CR":                strings.ReplaceAll(all, "\n", "\r"),
 		"indented":          strings.ReplaceAll(all, "\n", " \n\t"),

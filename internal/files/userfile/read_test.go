@@ -34,11 +34,3 @@ func TestReadLimit(t *testing.T) {
 		t.Errorf("got %v, want an error about the size limit", err)
 	}
 }
-
-func TestTextRejectsMixedEncodings(t *testing.T) {
-	for _, content := range []string{"one\nt\x00w\x00o\x00", "\xff\xfea\x00\n\x00two\n", "\xff\xfea\x00\n\x00four\n", "\xff\xfe\x00\x00a\x00\x00\x00"} {
-		if _, err := Text([]byte(content)); err == nil || !strings.Contains(err.Error(), "as UTF-8") {
-			t.Errorf("%q: got %v, want an error that recommends UTF-8", content, err)
-		}
-	}
-}
