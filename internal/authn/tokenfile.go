@@ -21,13 +21,13 @@ import (
 
 var (
 	// skippedLine matches an empty row, a comment, and the line in which a spreadsheet declares its separator.
-	skippedLine   = regexp.MustCompile(`^([,;\s"]*$|"?\s*(#|;|//(\s|$)|sep=.$))`)
-	otherComment  = regexp.MustCompile(`^(//|/\*|--|<!--)`)
-	roundedNumber = regexp.MustCompile(`^\d[.,]\d+E\+\d+$`)
-	placeholder   = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
-	title         = regexp.MustCompile(`^(\p{Lu}[\pL ._()-]*)?$`)
-	tokenHeading  = regexp.MustCompile(`(?i)^((bearer|api|auth|access|static)[ _-]?)?(tokens?|password|secret|key|column1)$`)
-	otherHeading  = regexp.MustCompile(`(?i)^(user[ _-]?)?(users?|name|login|e-?mail|u{0,2}id|groups?|roles?|column\d|group1,group2.*)$`)
+	skippedLine  = regexp.MustCompile(`^([,;\s"]*$|"?\s*(#|;|//(\s|$)|sep=.?$))`)
+	otherComment = regexp.MustCompile(`^(//|/\*|--|<!--)`)
+	// changedCell matches a rounded number or a formula's error, as a value or at the start of a line. Excel takes a token that
+	// starts with "-", "+" or "=" for a formula.
+	changedCell = regexp.MustCompile(`^"?(\d([.,]\d+)?E\+\d+|#(N[A-Z]+|¿NOMBRE)\?|#N/A|#(REF|VALUE|NUM|DIV/0)!)"?([,;\t]|$)`)
+	placeholder = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
+	words       = regexp.MustCompile(`^[\pL ._()-]*$`)
 )
 
 // The columns of kube-apiserver's token file. The last is optional.
@@ -48,7 +48,7 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 	p := tokenParser{users: map[string]*user.DefaultInfo{}}
 	// Each line is parsed separately, so that an unclosed quote cannot extend into the next line.
 	for i, line := range strings.Split(text, "\n") {
-		if err := p.parseLine(trim(line)); err != nil && firstErr == nil {
+		if err := p.parseLine(line); err != nil && firstErr == nil {
 			firstErr = fmt.Errorf("line %d: %w", i+1, err)
 		}
 	}
@@ -62,7 +62,7 @@ type tokenParser struct {
 }
 
 func (p *tokenParser) parseLine(line string) error {
-	if skippedLine.MatchString(line) {
+	if skippedLine.MatchString(trim(line)) && !changedCell.MatchString(line) {
 		return nil
 	}
 	if strings.ContainsRune(line, utf8.RuneError) {
@@ -75,13 +75,10 @@ func (p *tokenParser) parseLine(line string) error {
 	if err != nil {
 		return err
 	}
-	if r.isHeader() || (len(p.users) == 0 && r.isTitle()) {
-		if slices.IndexFunc(r.values, tokenHeading.MatchString) > tokenColumn {
-			return errors.New("the header has the token in another column than the first; the order must be token, user name, user uid, groups")
-		}
+	if r.isHeader() {
 		return nil
 	}
-	if err := cmp.Or(r.checkSeparator(), r.checkToken(), r.checkValues()); err != nil {
+	if err := cmp.Or(r.checkNotHeader(), r.checkSeparator(), r.checkToken(), r.checkValues()); err != nil {
 		return err
 	}
 	token, info := r.values[tokenColumn], r.user()
@@ -112,15 +109,17 @@ type row struct {
 }
 
 func splitRow(line string, separator rune) (row, error) {
+	// Trimming a tab that is a separator would drop an empty column.
+	line = strings.TrimFunc(line, func(r rune) bool { return r != separator && isBlank(r) })
 	reader := csv.NewReader(strings.NewReader(line))
-	reader.Comma = separator
-	reader.TrimLeadingSpace = separator != '\t' // trimming tabs would drop empty columns
+	reader.Comma, reader.TrimLeadingSpace = separator, separator != '\t'
 	values, err := reader.Read()
 	if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
-		return row{}, fmt.Errorf("column %d: %w", syntax.Column, syntax.Err)
+		return row{}, fmt.Errorf("position %d: %w", syntax.Column, syntax.Err)
 	}
 	if len(values) < groupsColumn {
-		return row{}, fmt.Errorf("must have at least 3 columns (token, user name, user uid), found %d", len(values))
+		return row{}, fmt.Errorf(`must have at least 3 columns (token, user name, user uid), found %d with the separator %q; start a comment with "#"`,
+			len(values), separator)
 	}
 	columns := max(len(values), groupsColumn+1)
 	r := row{line: line, values: make([]string, columns), unquoted: make([]string, columns)}
@@ -133,24 +132,50 @@ func splitRow(line string, separator rune) (row, error) {
 	return r, nil
 }
 
-// isHeader requires three column names, because "token,user,1" is a plausible test credential.
-func (r row) isHeader() bool {
-	isHeading := func(value string) bool { return tokenHeading.MatchString(value) || otherHeading.MatchString(value) }
-	headings := slices.DeleteFunc(slices.Clone(r.values), func(value string) bool { return !isHeading(value) })
-	return isHeading(r.values[0]) && len(headings) >= 3 && slices.ContainsFunc(headings, tokenHeading.MatchString)
+// columnNamed returns the column that a header means by a name, or -1.
+func columnNamed(name string) int {
+	name = strings.NewReplacer(" ", "", "_", "", "-", "", ",", "").Replace(strings.ToLower(name))
+	return slices.IndexFunc([]string{
+		tokenColumn:  "token tokens bearertoken apitoken authtoken accesstoken statictoken apikey password secret key column1",
+		nameColumn:   "user users username name login email column2",
+		uidColumn:    "uid id uuid userid useruid column3",
+		groupsColumn: "group groups usergroups role roles group1group2 group1group2group3 column4",
+	}, func(names string) bool { return slices.Contains(strings.Fields(names), name) })
 }
 
-// isTitle recognizes a header with other column names than the known ones: it has one of those, and only capitalized words.
-func (r row) isTitle() bool {
-	hasHeading := slices.ContainsFunc(r.values, tokenHeading.MatchString) || otherHeading.MatchString(r.values[uidColumn])
-	return hasHeading && !slices.ContainsFunc(r.values, func(value string) bool { return !title.MatchString(value) })
+// isHeader requires three column names, because "token,user,1" is a plausible test credential.
+func (r row) isHeader() bool {
+	for column, name := range r.values[:groupsColumn+1] {
+		if columnNamed(name) != column && (column != groupsColumn || name != "") {
+			return false
+		}
+	}
+	return true
+}
+
+// checkNotHeader rejects what may be a header with other names or another order. Its first name would become a token.
+func (r row) checkNotHeader() error {
+	known, capitalized := 0, true
+	for _, value := range r.values {
+		if columnNamed(value) >= 0 {
+			known++
+		}
+		capitalized = capitalized && strings.IndexFunc(value, unicode.IsLower) != 0
+	}
+	token, name, uid := r.values[tokenColumn], r.values[nameColumn], r.values[uidColumn]
+	mayBeNames := !slices.Contains(r.values[:groupsColumn], "") && name != uid && words.MatchString(strings.Join(r.values, ""))
+	if known >= 3 || (mayBeNames && (capitalized || token == "token")) {
+		return errors.New(`looks like a header, but is not token,user,uid,groups: put the columns in that order, ` +
+			`and start the line with "#"; if it is a user, choose a random token`)
+	}
+	return nil
 }
 
 // checkSeparator rejects a line such as "t;ann;1;a,b,c", where the wrong separator makes several columns one token.
 func (r row) checkSeparator() error {
 	for _, other := range ",;\t|" {
 		if _, err := splitRow(r.line, other); err == nil && strings.ContainsRune(r.unquoted[tokenColumn], other) {
-			return fmt.Errorf("ambiguous column separator %q: use one separator, and put the token and the groups in double quotes", other)
+			return fmt.Errorf("ambiguous column separator %q: use one separator, and add a header or put the token and the groups in double quotes", other)
 		}
 	}
 	return nil
@@ -159,13 +184,11 @@ func (r row) checkSeparator() error {
 func (r row) checkToken() error {
 	switch token, unquoted := r.values[tokenColumn], r.unquoted[tokenColumn]; {
 	case token == "", r.values[nameColumn] == "":
-		return errors.New(`the token and the user name must not be empty; to disable a line, start it with "#"`)
+		return errors.New(`the token and the user name must not be empty; to skip a line, start it with "#"`)
 	case placeholder.MatchString(token):
 		return errors.New("the token is a placeholder")
 	case strings.ContainsFunc(token, unicode.IsSpace):
 		return errors.New("the token contains a space")
-	case roundedNumber.MatchString(token):
-		return errors.New("the token is a number that a spreadsheet has rounded")
 	case otherComment.MatchString(unquoted):
 		return errors.New(`start a comment with "#", or put the token in double quotes`)
 	}
@@ -179,6 +202,8 @@ func (r row) checkValues() error {
 	switch {
 	case strings.ContainsFunc(strings.Join(r.values, ""), unicode.IsControl):
 		return errors.New("a value contains a control character")
+	case slices.ContainsFunc(r.values, changedCell.MatchString):
+		return errors.New("a spreadsheet has rounded a number or saved the error of a formula; format the column as text, and enter the value again")
 	case slices.ContainsFunc(r.unquoted[uidColumn:], hasComment):
 		return errors.New("move the comment to a line of its own, or put the value in double quotes")
 	case slices.ContainsFunc(r.unquoted, hasOtherQuotes):
@@ -207,6 +232,6 @@ func sameUser(a, b *user.DefaultInfo) bool {
 	return a.Name == b.Name && a.UID == b.UID && slices.Equal(a.Groups, b.Groups)
 }
 
-func trim(s string) string {
-	return strings.TrimFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
-}
+func trim(s string) string { return strings.TrimFunc(s, isBlank) }
+
+func isBlank(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) }

@@ -63,7 +63,7 @@ func TestValidateAuthentication(t *testing.T) {
 			want: []string{
 				`--requestheader-*: empty value in "requestheader-group-headers"`, unnamed,
 				"--requestheader-client-ca-file: open /nonexistent: no such file or directory", "--api-audiences must not contain an empty audience",
-				"--token-auth-file: line 1: must have at least 3 columns (token, user name, user uid), found 2",
+				`--token-auth-file: line 1: must have at least 3 columns (token, user name, user uid), found 2 with the separator ','; start a comment with "#"`,
 				`--authentication-config: jwt[0].issuer.url: Invalid value: "http://a.example": URL scheme must be https`,
 				"--authentication-config: jwt[0].claimMappings.username.prefix: Required value: prefix is required when claim is set. It can be set to an empty string to disable prefixing",
 				"--client-ca-file: DIR/text: no PEM certificate found",
