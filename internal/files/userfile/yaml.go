@@ -41,7 +41,7 @@ func YAML(content []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	isJSON := json.Valid([]byte(text))
+	isJSON := utf8.ValidString(text) && json.Valid([]byte(text)) // JSON decoders would replace invalid bytes
 	if isJSON {
 		text = jsonOnlyEscape.ReplaceAllStringFunc(text, unescapeJSON)
 	}
@@ -146,7 +146,7 @@ func explainSyntax(err error, lines []string) error {
 		var advice string
 		switch line := lines[i]; {
 		case !utf8.ValidString(line):
-			advice = "save the file as UTF-8"
+			return fmt.Errorf("line %d: found a character in another encoding, such as Windows-1252; save the file as UTF-8", i+1)
 		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
 			advice = "indent with spaces, not tabs"
 		case codeFence.MatchString(line):

@@ -84,6 +84,14 @@ func TestYAMLRejects(t *testing.T) {
 	}
 }
 
+func TestYAMLNamesOtherEncodings(t *testing.T) {
+	for _, input := range []string{"a: b\n# Zo\xeb\nc: d\n", "{\n\"a\": \"Zo\xeb\"\n}\n"} {
+		if _, err := YAML([]byte(input)); err == nil || !strings.HasPrefix(err.Error(), "line 2: found a character in another encoding") {
+			t.Errorf("%q: got %v, want an error about the encoding of line 2", input, err)
+		}
+	}
+}
+
 func TestYAMLExplainsCommentInJSON(t *testing.T) {
 	_, err := YAML([]byte("// exported\n{\n  \"a\": \"b\"\n}\n"))
 	if err == nil || !strings.HasPrefix(err.Error(), "line 1: ") || !strings.Contains(err.Error(), "comment") {
