@@ -17,7 +17,7 @@ import (
 
 // AdmissionConfig returns the path of a normalized AdmissionConfiguration. It also normalizes the plugin configuration files.
 func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, error) {
-	content, err := userfile.ReadYAML(path)
+	content, err := userfile.ReadRequiredYAML(path)
 	if err != nil {
 		return "", err
 	}

@@ -83,19 +83,37 @@ func TestCertificatesAreReloaded(t *testing.T) {
 func TestReloadedYAML(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "config.yaml")
-	writeWithBOM(t, path, "a: 1")
+	const header = "apiVersion: v1\nkind: Test\n"
+	writeWithBOM(t, path, header+"a: 1")
 	var copies Copies
 	defer copies.Close()
 	copied, err := copies.ReloadedYAML(t.Context(), path)
 	require.NoError(t, err)
 	for _, step := range []struct{ content, want string }{
-		{"a: 1", "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4\nb: 5", "a: 4\nb: 5"}, {"a: 4\n", ""}, {"a: 4\n...", "a: 4\n..."},
+		{"a: 1", header + "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4\nb: 5", header + "a: 4\nb: 5"}, {"a: 4\n", ""}, {"a: 4\n...", header + "a: 4\n..."},
 	} {
-		writeWithBOM(t, path, step.content)
+		writeWithBOM(t, path, header+step.content)
 		require.Until(t, step.content, func() bool {
 			got, err := os.ReadFile(copied)
 			return err == nil && string(got) == step.want
 		})
+	}
+}
+
+func TestMissingKindRevealsNoKey(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "encryption.yaml")
+	var copies Copies
+	defer copies.Close()
+	for _, header := range []string{"apiVersion: apiserver.config.k8s.io/v1", "kind: EncryptionConfiguration", "apiVersion: a/\nkind: B"} {
+		writeWithBOM(t, path, header+"\nsecret: s3c\n")
+		_, once := copies.RequiredYAML(t.Context(), path)
+		_, reloaded := copies.ReloadedYAML(t.Context(), path)
+		for _, err := range []error{once, reloaded} {
+			if err == nil || !strings.Contains(err.Error(), "kind is missing") || strings.Contains(err.Error(), "s3c") {
+				t.Errorf("%q: got %v, want an error about the kind, without the key", header, err)
+			}
+		}
 	}
 }
 

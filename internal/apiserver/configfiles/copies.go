@@ -15,7 +15,9 @@ import (
 	"slices"
 	"sync"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
+	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
@@ -38,9 +40,23 @@ func (c *Copies) YAML(_ context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// RequiredYAML is like YAML, but rejects an empty file.
-func (c *Copies) RequiredYAML(_ context.Context, path string) (string, error) {
+// readObject reads a YAML file that needs an apiVersion and a kind. If one is missing, the error of k8s.io/apiserver would quote
+// the whole file, with any encryption keys.
+func readObject(path string) ([]byte, error) {
 	content, err := userfile.ReadRequiredYAML(path)
+	if err != nil {
+		return nil, err
+	}
+	var meta metav1.TypeMeta
+	if yaml.Unmarshal(content, &meta) != nil || meta.Kind == "" || meta.GroupVersionKind().Version == "" {
+		return nil, errors.New("apiVersion or kind is missing or invalid")
+	}
+	return content, nil
+}
+
+// RequiredYAML is like YAML, but rejects a file without an apiVersion or a kind.
+func (c *Copies) RequiredYAML(_ context.Context, path string) (string, error) {
+	content, err := readObject(path)
 	if err != nil {
 		return "", err
 	}
@@ -52,7 +68,7 @@ func (c *Copies) RequiredYAML(_ context.Context, path string) (string, error) {
 func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
 	var previous []byte
 	return c.watched(ctx, func(_ context.Context, file privateFile) error {
-		content, err := userfile.ReadRequiredYAML(path)
+		content, err := readObject(path)
 		if err == nil {
 			err = userfile.CheckTruncation(previous, content)
 		}

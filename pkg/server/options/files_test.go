@@ -55,7 +55,7 @@ func TestOpenFiles(t *testing.T) {
 				t.Errorf("file with two YAML documents: got %v, want an error that names the flag and line 2", err)
 			}
 
-			original := withPipe("\ufeff---\n---\ncurrent-context: here\n")
+			original := withPipe("\ufeff---\n---\napiVersion: v1\nkind: Config\ncurrent-context: here\n")
 			opened, files, err := original.OpenFiles(t.Context())
 			require.NoError(t, err)
 			defer files.Close()
