@@ -115,6 +115,20 @@ func TestOnlyProgramsInTheDirectoryRun(t *testing.T) {
 	}
 }
 
+func TestOutput(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Symlink("/bin/sh", "sh"))
+	for script, want := range map[string]string{
+		// The child keeps the output open until its next write fails.
+		"printf signature; while echo >&2; do sleep 0.1; done &": "signature",
+		"yes | head -c 100000": strings.Repeat("y\n", maxOutputBytes/2),
+	} {
+		if got, err := New(".").run(t.Context(), "sh", nil, "-c", script); err != nil || string(got) != want {
+			t.Errorf("%s: got %d bytes and error %v, want %d bytes", script, len(got), err, len(want))
+		}
+	}
+}
+
 func TestFailuresAndRecovery(t *testing.T) {
 	hsm := offlineroot.NewDevice(t, "a")
 	p := New(hsm.Dir)

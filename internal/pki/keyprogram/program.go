@@ -57,21 +57,33 @@ func (p *Programs) run(ctx context.Context, program string, input []byte, args .
 	}
 	// filepath.Join would reduce "./program" to a name that is searched in $PATH.
 	command := exec.CommandContext(ctx, p.dir+"/"+program, args...)
-	command.Stdin = bytes.NewReader(input)
+	var stdout, stderr boundedBuffer
+	command.Stdin, command.Stdout, command.Stderr = bytes.NewReader(input), &stdout, &stderr
 	// End the children of a script too.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	command.Cancel = func() error { return syscall.Kill(-command.Process.Pid, syscall.SIGKILL) }
 	command.WaitDelay = time.Second
-	stdout, stderr, err := runWithOutput(command)
+	err := command.Run()
+	// ErrWaitDelay means that the program has succeeded, but a child, such as an agent, still has its output open.
+	if err == nil || errors.Is(err, exec.ErrWaitDelay) {
+		return stdout, nil
+	}
 	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 		err = pathErr.Err
-	} else if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	} else if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		err = fmt.Errorf("no result within %s", p.timeout)
 	}
-	if err != nil {
-		return nil, &Failure{fmt.Sprintf("key program %s: %v", program, err), string(bytes.TrimSpace(stderr)), command.ProcessState.ExitCode() == exitRefused}
-	}
-	return stdout, nil
+	return nil, &Failure{fmt.Sprintf("key program %s: %v", program, err), string(bytes.TrimSpace(stderr)), command.ProcessState.ExitCode() == exitRefused}
+}
+
+const maxOutputBytes = 16 << 10
+
+// boundedBuffer discards what exceeds maxOutputBytes.
+type boundedBuffer []byte
+
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	*b = append(*b, p[:min(len(p), maxOutputBytes-len(*b))]...)
+	return len(p), nil
 }
 
 // Open asks a program for a public key, and returns a key that can sign. It is an administrator's request, so it also
