@@ -1,11 +1,12 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package printable escapes control characters, so that another user's text cannot control a terminal or forge a line of a log.
+// Package printable escapes text, so that another user's text cannot control a terminal, forge a line of a log or add to a command.
 package printable
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -37,4 +38,17 @@ func JSON(text string) string {
 		}
 	}
 	return out.String()
+}
+
+// ShellQuote puts text in the single quotes of a POSIX shell.
+func ShellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+var safeInShell = regexp.MustCompile(`^[\w./-][\w@+=:,./-]*$`)
+
+// ShellWord is like ShellQuote, but omits needless quotes, for commands that people read.
+func ShellWord(text string) string {
+	if safeInShell.MatchString(text) {
+		return text
+	}
+	return ShellQuote(text)
 }

@@ -8,8 +8,8 @@ import (
 	"fmt"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
-	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // adviseOnNames adds to the error for an argument that may have been meant as the name of a host or a user.
@@ -27,7 +27,7 @@ func warnAboutRequested(ctx context.Context, c *clientCommand, pki pkiclient.Int
 	done := announceScan(c)
 	valid, inGrace, err := caclient.CountRequested(ctx, pki, user)
 	done()
-	list := c.Root().Name() + " certificate list --requester=" + enrollment.ShellQuote(user)
+	list := c.Root().Name() + " certificate list --requester=" + printable.ShellWord(user)
 	if err != nil {
 		c.report("Warning: cannot count the certificates that user %q has requested or enrolled (%v); review with: %s", user, err, list)
 		return

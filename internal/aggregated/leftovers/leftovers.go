@@ -10,13 +10,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // KeepAnnotation asks the server to give a leftover to the current namespace of its name. Its value must be "true".
@@ -44,10 +45,7 @@ func Is(object metav1.Object, namespace *corev1.Namespace) bool {
 // KeepCommand returns the shell command that keeps an object, which is given as RESOURCE/NAME.
 func KeepCommand(namespace, object string) string {
 	// The names of a custom server's kinds can have any character.
-	if strings.Trim(object, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789./-") != "" {
-		object = "'" + strings.ReplaceAll(object, "'", `'\''`) + "'"
-	}
-	return fmt.Sprintf("kubectl annotate -n %s %s %s=true", namespace, object, KeepAnnotation)
+	return fmt.Sprintf("kubectl annotate -n %s %s %s=true", namespace, printable.ShellWord(object), KeepAnnotation)
 }
 
 // Possible reports whether the namespace controller deletes the objects of a namespaced resource with these verbs.

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +22,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -231,17 +231,7 @@ func (t TokenRequest) command(token Token, serverName string, extras ...string) 
 	}
 	words = append(words, extras...)
 	for i, word := range words {
-		words[i] = ShellQuote(word)
+		words[i] = printable.ShellWord(word)
 	}
-	return "echo " + ShellQuote(token.Token) + " | " + strings.Join(words, " ")
-}
-
-var safeInShell = regexp.MustCompile(`^[\w./-][\w@+=:,./-]*$`)
-
-// ShellQuote returns a word as a POSIX shell needs it.
-func ShellQuote(word string) string {
-	if safeInShell.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return "echo " + printable.ShellWord(token.Token) + " | " + strings.Join(words, " ")
 }

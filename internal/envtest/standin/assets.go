@@ -18,6 +18,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // Command is the subcommand that the scripts run. Its arguments are the role, the ID of the test process, and the role's flags.
@@ -128,7 +129,7 @@ func roleScript(program, role string, flags []string) string {
 	}
 	var quoted strings.Builder
 	for _, flag := range flags {
-		quoted.WriteString(" " + shellQuote(flag))
+		quoted.WriteString(" " + printable.ShellQuote(flag))
 	}
 	return fmt.Sprintf(`#!/bin/sh
 case "$1" in -h | --help)
@@ -136,20 +137,18 @@ case "$1" in -h | --help)
 	exit 0
 esac
 exec %[2]s %[3]s %[1]s "$PPID" "$@"%[4]s
-`, role, shellQuote(program), Command, &quoted, listed)
+`, role, printable.ShellQuote(program), Command, &quoted, listed)
 }
 
 func (a Assets) kubectlScript() string {
 	if a.Kubectl != "" {
-		return "#!/bin/sh\n# Written by Pinnace.\nexec " + shellQuote(a.Kubectl) + " \"$@\"\n"
+		return "#!/bin/sh\n# Written by Pinnace.\nexec " + printable.ShellQuote(a.Kubectl) + " \"$@\"\n"
 	}
 	return `#!/bin/sh
 echo "error: Pinnace does not include kubectl: install it and run the command again, or set TEST_ASSET_KUBECTL" >&2
 exit 127
 `
 }
-
-func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 func digest(content []byte) string {
 	sum := sha256.Sum256(content)

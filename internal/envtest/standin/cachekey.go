@@ -8,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // cacheKeySetting is a GODEBUG setting that nothing reads. "go test" records the variables that a test reads only from m.Run on, so
@@ -60,5 +62,5 @@ func CachesSafely(dir string) bool {
 
 // ExportCommand returns shell commands that make envtest use the given directory, and "go test" cache its results apart.
 func ExportCommand(dir string) string {
-	return "export KUBEBUILDER_ASSETS=" + shellQuote(dir) + "\nexport GODEBUG=" + shellQuote(withSetting(exportedKey(dir)))
+	return "export KUBEBUILDER_ASSETS=" + printable.ShellQuote(dir) + "\nexport GODEBUG=" + printable.ShellQuote(withSetting(exportedKey(dir)))
 }
