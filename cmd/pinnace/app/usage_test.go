@@ -11,7 +11,7 @@ import (
 func TestUsageErrorIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"standalone --etcd-quota-bytes=8Gi":             `invalid argument "8Gi" for "--etcd-quota-bytes" flag: must be a number of bytes; 8Gi is 8589934592`,
+		"standalone --etcd-quota-bytes=8GB":             `invalid argument "8GB" for "--etcd-quota-bytes" flag: must be a number of bytes, or a quantity such as 8Gi`,
 		"standalone --request-timeout=5":                `invalid argument "5" for "--request-timeout" flag: .*`,
 		"standalone --secure-port=99999999999999999999": `invalid argument .* value out of range`,
 		"completion bsh":                                `unknown command "bsh" for "pinnace completion"; did you mean bash.*`,

@@ -4,8 +4,9 @@
 package options
 
 import (
+	"errors"
 	"fmt"
-	"strings"
+	"math"
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -65,10 +66,8 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	storage := sets.FlagSet("Storage")
 	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,
 		"Directory for the server's data. It holds embedded etcd and, in standalone mode, the certificates and the admin kubeconfig. Created if it does not exist.")
-	storage.Int64Var(&o.QuotaBytes, "etcd-quota-bytes", o.QuotaBytes,
-		"Storage quota of embedded etcd, in bytes. Above it, only revoking, deleting and CA rotation are accepted. Also assumed for an external etcd that does not report its quota.")
-	quota := storage.Lookup("etcd-quota-bytes")
-	quota.Value = byteCount{quota.Value}
+	storage.Var((*byteCount)(&o.QuotaBytes), "etcd-quota-bytes",
+		"Storage quota of embedded etcd, in bytes or as a quantity such as 2Gi. Above it, only revoking, deleting and CA rotation are accepted. Also assumed for an external etcd that does not report its quota.")
 	storage.StringSliceVar(&o.Etcd.StorageConfig.Transport.ServerList, "etcd-servers", o.Etcd.StorageConfig.Transport.ServerList,
 		"External etcd endpoints to use instead of embedded etcd. A comma-separated list of scheme://host:port.")
 	pick(storage, o.Etcd.AddFlags,
@@ -193,16 +192,21 @@ func pick(flags *pflag.FlagSet, addAll func(*pflag.FlagSet), names ...string) {
 // track records whether a flag is given, even with its default value.
 func track(flag *pflag.Flag, given *bool) { flag.Value = cliflag.NewTracker(flag.Value, given) }
 
-// byteCount is an integer flag whose error converts a quantity, which users know from Kubernetes' manifests.
-type byteCount struct{ pflag.Value }
+// byteCount is an integer flag that also takes a quantity, which users know from Kubernetes' manifests.
+type byteCount int64
 
 // Set implements pflag.Value.
-func (b byteCount) Set(text string) error {
-	if b.Value.Set(text) == nil {
-		return nil
+func (b *byteCount) Set(text string) error {
+	quantity, err := resource.ParseQuantity(text)
+	if err != nil || quantity.CmpInt64(math.MaxInt64) > 0 {
+		return errors.New("must be a number of bytes, or a quantity such as 8Gi")
 	}
-	if quantity, err := resource.ParseQuantity(text); err == nil && strings.ContainsAny(text, "kKMGT") {
-		return fmt.Errorf("must be a number of bytes; %s is %d", text, quantity.Value())
-	}
-	return fmt.Errorf("must be a number of bytes, such as %d", int64(DefaultQuota))
+	*b = byteCount(quantity.Value())
+	return nil
 }
+
+// String implements pflag.Value.
+func (b *byteCount) String() string { return fmt.Sprint(int64(*b)) }
+
+// Type implements pflag.Value.
+func (*byteCount) Type() string { return "quantity" }

@@ -158,6 +158,19 @@ func TestEveryUpstreamFlagIsDecided(t *testing.T) {
 	}
 }
 
+func TestQuotaTakesQuantities(t *testing.T) {
+	const invalid = -1
+	for text, want := range map[string]int64{
+		"33554432": 32 << 20, "2Gi": 2 << 30, "1.5Gi": 3 << 29, "2G": 2e9, "3.221225472e+09": 3 << 30, "2GB": invalid, "": invalid, "100E": invalid,
+	} {
+		o := newStandalone(t)
+		err := o.Parse([]string{"--etcd-quota-bytes=" + text})
+		if (err != nil) != (want == invalid) || (err == nil && o.QuotaBytes != want) {
+			t.Errorf("%q: got %d and error %v, want %d", text, o.QuotaBytes, err, want)
+		}
+	}
+}
+
 func TestFlagsSetOptions(t *testing.T) {
 	o := newStandalone(t)
 	args := []string{
