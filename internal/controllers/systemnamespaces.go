@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
@@ -55,14 +54,13 @@ func SystemNamespacesHook(client kubernetes.Interface, factory informers.SharedI
 // until ctx is canceled. The lister's informer must already have synced.
 func maintainSystemNamespaces(ctx context.Context, client corev1client.NamespaceInterface, existing corev1listers.NamespaceLister) error {
 	err := createSystemNamespaces(ctx, client, existing)
-	go wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if !sleep.For(ctx, systemNamespacesPeriod) {
-			return
+	go func() {
+		for sleep.For(ctx, systemNamespacesPeriod) {
+			if err := createSystemNamespaces(ctx, client, existing); err != nil && ctx.Err() == nil {
+				klog.FromContext(ctx).Error(err, "Failed to create system namespaces")
+			}
 		}
-		if err := createSystemNamespaces(ctx, client, existing); err != nil && ctx.Err() == nil {
-			klog.FromContext(ctx).Error(err, "Failed to create system namespaces")
-		}
-	}, 0)
+	}()
 	return err
 }
 

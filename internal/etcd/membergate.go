@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/sleep"
@@ -59,10 +60,7 @@ func newMemberGate(checks map[string]memberCheck) *memberGate {
 
 // Run checks the members until ctx is done. Afterwards, Dial avoids none.
 func (g *memberGate) Run(ctx context.Context) {
-	for ctx.Err() == nil {
-		g.checkAll(ctx)
-		sleep.For(ctx, checkPeriod)
-	}
+	wait.UntilWithContext(ctx, g.checkAll, checkPeriod)
 	for _, m := range g.members {
 		m.serving.Store(false)
 	}

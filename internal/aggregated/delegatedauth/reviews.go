@@ -13,11 +13,10 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/user"
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/klog/v2"
-
-	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (
@@ -62,7 +61,8 @@ func (c *ReviewCheck) Run(ctx context.Context) {
 		NonResourceAttributes: &authorizationv1.NonResourceAttributes{Verb: "get", Path: "/readyz"},
 	}}
 	// A new replica gets no tolerance, or a rollout would take it for working.
-	for refusals := maxRefusals; ctx.Err() == nil; sleep.For(ctx, reviewPeriod) {
+	refusals := maxRefusals
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		_, err := c.reviews.Create(ctx, review, metav1.CreateOptions{})
 		switch {
 		case err == nil:
@@ -76,5 +76,5 @@ func (c *ReviewCheck) Run(ctx context.Context) {
 				c.failure.Store(new(fmt.Errorf("kube-apiserver refuses access reviews: %w", err)))
 			}
 		}
-	}
+	}, reviewPeriod)
 }

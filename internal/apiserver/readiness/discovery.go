@@ -12,12 +12,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/util/responsewriter"
 
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
-	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (
@@ -55,12 +55,9 @@ func becomesReady(ctx context.Context, handler http.Handler) bool {
 	defer cancel()
 	ready := make(chan struct{})
 	go func() {
-		for !isReady(ctx, handler) {
-			if !sleep.For(ctx, retryInterval) {
-				return
-			}
+		if wait.PollUntilContextCancel(ctx, retryInterval, true, func(ctx context.Context) (bool, error) { return isReady(ctx, handler), nil }) == nil {
+			close(ready)
 		}
-		close(ready)
 	}()
 	select {
 	case <-ready:

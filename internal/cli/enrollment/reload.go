@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
@@ -95,9 +97,7 @@ func (r *renewer) sleepWhileUnchanged(ctx context.Context, duration time.Duratio
 		sleep.For(ctx, duration)
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, duration)
-	defer cancel()
-	for ctx.Err() == nil && r.reloads.seen.Includes(r.version()) {
-		sleep.For(ctx, filePollPeriod)
-	}
+	_ = wait.PollUntilContextTimeout(ctx, filePollPeriod, duration, true, func(context.Context) (bool, error) { // a timeout is normal
+		return !r.reloads.seen.Includes(r.version()), nil
+	})
 }

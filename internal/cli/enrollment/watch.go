@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
@@ -117,12 +118,12 @@ func (r *watcher) repeat(ctx context.Context, steps target, onChange func(Result
 
 // AwaitNewCertificate waits until NAME.crt is replaced, and returns false if ctx is done first.
 func (r *Renewal) AwaitNewCertificate(ctx context.Context) bool {
-	for old, _ := userfile.ReadCredential(r.Files.Certificate()); ctx.Err() == nil; sleep.For(ctx, filePollPeriod) {
-		if current, _ := userfile.ReadCredential(r.Files.Certificate()); !bytes.Equal(old, current) {
-			return true
-		}
-	}
-	return false
+	old, _ := userfile.ReadCredential(r.Files.Certificate())
+	err := wait.PollUntilContextCancel(ctx, filePollPeriod, false, func(context.Context) (bool, error) {
+		current, _ := userfile.ReadCredential(r.Files.Certificate())
+		return !bytes.Equal(old, current), nil
+	})
+	return err == nil
 }
 
 // maxRetryDelay returns the longest backoff. It spreads the requests to a server that returns after an outage, except

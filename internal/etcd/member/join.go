@@ -19,6 +19,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/sleep"
@@ -149,19 +150,18 @@ func (c Config) replaceWithLearner(ctx context.Context, client *clientv3.Client,
 func awaitListed(ctx context.Context, p *peers, id types.ID) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
-	for {
+	err := wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
 		running := p.probe(ctx).running
 		outdated := slices.ContainsFunc(running, func(peer runningPeer) bool {
 			_, listed := peer.member(id)
 			return !listed
 		})
-		if len(running) > 0 && !outdated {
-			return nil
-		}
-		if !sleep.For(ctx, pollInterval) {
-			return fmt.Errorf("not every running member lists learner %s", id)
-		}
+		return len(running) > 0 && !outdated, nil
+	})
+	if err != nil {
+		return fmt.Errorf("not every running member lists learner %s", id)
 	}
+	return nil
 }
 
 // runLearner runs etcd in the staging directory until it has caught up and is promoted. It serves no clients.

@@ -56,10 +56,7 @@ func (c Controller) publish(ctx context.Context, signer *signing.PodSigner) erro
 }
 
 func (c Controller) keepPublished(ctx context.Context, signer *signing.PodSigner) {
-	for {
-		if !sleep.For(ctx, republishPeriod) {
-			return
-		}
+	for sleep.For(ctx, republishPeriod) {
 		if err := c.publish(ctx, signer); err != nil && ctx.Err() == nil {
 			countAttempt(signer.Name(), resultError)
 			klog.FromContext(ctx).Error(err, "Failed to reconcile the trust bundle; retrying")

@@ -12,11 +12,11 @@ import (
 	"golang.org/x/sync/errgroup"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/csr"
-	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (
@@ -160,14 +160,11 @@ func recentlyIssuedLate(request *certificatesv1.CertificateSigningRequest, now t
 // awaitObserved waits until the informer cache shows that a CSR was deleted or, after a conflict, that it has changed. Without
 // this wait, the next eviction pass would count a deleted CSR and evict too many, or retry the conflicting delete in a busy loop.
 func (c *Controller) awaitObserved(ctx context.Context, csr *certificatesv1.CertificateSigningRequest, gone bool) {
-	for ctx.Err() == nil {
+	_ = wait.PollUntilContextCancel(ctx, informerPeriod, true, func(context.Context) (bool, error) { // fails only at shutdown
 		object, _, _ := c.config.Informer.GetStore().GetByKey(csr.Name) // an informer's store never fails
 		found, ok := object.(*certificatesv1.CertificateSigningRequest)
-		if !ok || found.UID != csr.UID || !notTerminating(found) || (!gone && found.ResourceVersion != csr.ResourceVersion) {
-			return
-		}
-		sleep.For(ctx, informerPeriod)
-	}
+		return !ok || found.UID != csr.UID || !notTerminating(found) || (!gone && found.ResourceVersion != csr.ResourceVersion), nil
+	})
 }
 
 // evictionOrder returns the CSRs in the order in which to evict them. First come the CSRs that finished more than fetchGrace ago,
