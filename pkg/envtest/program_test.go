@@ -66,7 +66,7 @@ func TestFailedProgram(t *testing.T) {
 		},
 		"unknown flag": {
 			Environment{Program: program, Args: []string{"--odd"}},
-			[]string{"the server exited before becoming ready", program + " standalone: exit status 2\nerror: unknown flag --odd\nsee: pinnace standalone --help"},
+			[]string{"the server exited before becoming ready", program + " standalone: exit status 2\nerror: unknown flag: --odd\nsee: pinnace standalone --help"},
 		},
 		"startup timeout": {
 			Environment{Program: program, Args: []string{"--etcd-servers=http://" + unresponsiveEtcd.Addr().String()}, StartTimeout: time.Second},

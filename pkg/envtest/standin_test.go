@@ -29,7 +29,7 @@ func TestStandIns(t *testing.T) {
 	output, err := exec.Command(self(t), "setup-envtest", "--bin-dir="+filepath.Join(t.TempDir(), "it's $a dir")).Output()
 	require.NoError(t, err)
 	for flag, wantErr := range map[string]string{
-		"--runtime-config=api/all=true": "", "--requested-version=1.34": "", "--oidc-client-id=a": "unknown flag --oidc-client-id",
+		"--runtime-config=api/all=true": "", "--requested-version=1.34": "", "--oidc-client-id=a": "unknown flag: --oidc-client-id",
 	} {
 		t.Run(flag, func(t *testing.T) {
 			t.Parallel()
@@ -44,8 +44,8 @@ func TestStandIns(t *testing.T) {
 			etcdURL := "http://127.0.0.1:" + strconv.Itoa(etcdPort)
 
 			suite := exec.Command("/bin/sh", "-c", `"$1/etcd" --data-dir="$2" --listen-client-urls=$4 & read -r line
-				"$1/kube-apiserver" --cert-dir="$3" --client-ca-file="$3/ca.crt" --etcd-servers=$4 --secure-port=$5 \
-					--authorization-mode=RBAC --disable-admission-plugins=ServiceAccount "$6" & read -r line`,
+				"$1/kube-apiserver" "$6" --cert-dir="$3" --client-ca-file="$3/ca.crt" --etcd-servers=$4 --secure-port=$5 \
+					--authorization-mode=RBAC --disable-admission-plugins=ServiceAccount & read -r line`,
 				"suite", strings.TrimSpace(string(output)), etcdDir, certDir, etcdURL, strconv.Itoa(port), flag)
 			steps, err := suite.StdinPipe()
 			require.NoError(t, err)

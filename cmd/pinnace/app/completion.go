@@ -29,8 +29,6 @@ func prepareCompletion(root *cobra.Command) error {
 	var commands []*cobra.Command
 	visitCommands(root, func(cmd *cobra.Command) { commands = append(commands, cmd) })
 	for _, cmd := range commands[1:] {
-		// Enable flag parsing, because cobra cannot complete flag values for a command that disables it.
-		cmd.DisableFlagParsing = false
 		if cmd.ValidArgsFunction == nil {
 			cmd.ValidArgsFunction = cobra.NoFileCompletions
 		}

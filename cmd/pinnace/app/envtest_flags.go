@@ -4,6 +4,7 @@
 package app
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -83,10 +84,7 @@ func checkServerFlags(o Options, args []string) (checked []string, err error) {
 	}
 	server := standin.NewAPIServer(defaults)
 	sets := server.Flags()
-	all := pflag.NewFlagSet("", pflag.ContinueOnError)
-	for _, flags := range sets.FlagSets {
-		all.AddFlagSet(flags)
-	}
+	all := mergeFlags(sets)
 	err = all.ParseAll(args, func(flag *pflag.Flag, value string) (err error) {
 		if slices.Contains([]string{"bind-address", "cert-dir", "data-dir", "etcd-servers", "secure-port"}, flag.Name) {
 			return fmt.Errorf("--%s cannot be set, because envtest chooses it", flag.Name)
@@ -105,9 +103,8 @@ func checkServerFlags(o Options, args []string) (checked []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if all.NArg() > 0 {
-		return nil, fmt.Errorf("unexpected arguments: %q", all.Args())
+	if err := cmp.Or(onlyFlags(all.Args()), parseFlags(sets, checked)); err != nil {
+		return nil, err
 	}
-	_, err = parseFlags(sets, checked)
-	return checked, errors.Join(err, server.Check())
+	return checked, server.Check()
 }

@@ -4,13 +4,17 @@
 package app
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
+	cliflag "k8s.io/component-base/cli/flag"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
@@ -56,11 +60,24 @@ exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
 				return err
 			}
 			server := standin.NewAPIServer(defaults)
-			_, err = parseFlags(server.Flags(), withHyphens(args))
+			err = parseStandInFlags(server.Flags(), withHyphens(args))
 			return server.Run(ctx, err, cmd.ErrOrStderr(), func() error {
 				rest.SetDefaultWarningHandler(rest.NoWarnings{})
 				return applyLogs(defaults.Logs, cmd.ErrOrStderr())
 			})
 		},
 	}
+}
+
+// parseStandInFlags is like parseFlags, but also sets the flags after a wrong one. The stand-in needs its port and its certificate
+// to report the error to the test.
+func parseStandInFlags(sets cliflag.NamedFlagSets, args []string) error {
+	flags := mergeFlags(sets)
+	err := withSuggestion(flags, flags.ParseAll(args, func(*pflag.Flag, string) error { return nil }))
+	flags.ParseErrorsAllowlist.UnknownFlags = true
+	_ = flags.ParseAll(args, func(flag *pflag.Flag, value string) error { // can fail only if the first pass has
+		err = errors.Join(err, flags.Set(flag.Name, value))
+		return nil
+	})
+	return cmp.Or(err, onlyFlags(flags.Args()))
 }

@@ -38,7 +38,7 @@ func TestCobraConventions(t *testing.T) {
 		"schemas d --api-group-suffix=k8s.io":     `must be a domain of your own`,
 		"schemas d --api-group-suffix=../a.b":     `^error: --api-group-suffix "\.\./a\.b": `,
 		"serve":                                   `did you mean (aggregated or standalone|standalone or aggregated)\?`,
-		"standalone --datadir=d":                  `^error: unknown flag --datadir; did you mean --data-dir\?\n`,
+		"standalone --datadir=d":                  `^error: unknown flag: --datadir; did you mean --data-dir\?\n`,
 		"standalone --port=1":                     `did you mean --secure-port\?`,
 		"standalone -secure-port=1":               `did you mean --secure-port\?`,
 		"doctor --kubeconfg=k":                    `did you mean --kubeconfig\?`,

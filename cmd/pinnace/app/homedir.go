@@ -35,7 +35,8 @@ func expandHomeDirs(root *cobra.Command) {
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			var errs []error
 			cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-				if value, ok := flag.Value.(pathValue); ok && !flag.Changed { // a default from the environment may contain ~
+				// A default from the environment may contain ~.
+				if value, ok := flag.Value.(pathValue); ok && !flag.Changed && strings.HasPrefix(value.String(), "~") {
 					errs = append(errs, value.Set(value.String()))
 				}
 			})

@@ -20,7 +20,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/internal/version"
@@ -140,10 +139,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	if argsErr := noArgs(cmd, cmd.Flags().Args()); argsErr != nil && cmd.HasSubCommands() {
 		return argsErr
 	}
-	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		err = fmt.Errorf("%w%s", err, suggestFlag(cmd.Flags(), unknown.GetSpecifiedName()))
-	}
-	return usageError{err}
+	return usageError{withSuggestion(cmd.Flags(), err)}
 }
 
 // noArgs rejects positional arguments, and suggests a subcommand with a similar name.

@@ -76,7 +76,7 @@ func TestExecute(t *testing.T) {
 				`\(default 7443\).*\nAudit flags:\n.*\nObservability flags:\n.*--profiling .*\nLogs flags:\n.*-v, --v Level `,
 		},
 		"help by the help command":  {args: []string{"help", "standalone"}, stdout: `(?s)^Run a standalone .*\nCommon flags:\n.*--help-all`},
-		"help with an invalid flag": {args: []string{"standalone", "--odd", "-h"}, stdout: `^Run a standalone `},
+		"help with an invalid flag": {args: []string{"standalone", "--data-dir=", "-h"}, stdout: `^Run a standalone `},
 		"help of another command":   {args: []string{"version", "--help"}, stdout: `(?s)^Print the versions .*-o, --output string`},
 		"version": {
 			args:   []string{"version"},
@@ -91,10 +91,8 @@ func TestExecute(t *testing.T) {
 			args: []string{"version", "now"}, code: 2, stderr: `^error: unknown command "now" for "pinnace version"\nsee: pinnace version --help\n$`,
 		},
 		"all invalid flags are reported together": {
-			args: []string{"standalone", "--odd", "--secure-port=x", "--data-dir=", "--etcd-keyfile=k", "--logging-format=xml"}, code: 2,
-			stderr: `^error: unknown flag --odd\n` +
-				`error: invalid argument "x" for "--secure-port" flag: .*\n` +
-				`error: --data-dir must not be empty\n` +
+			args: []string{"standalone", "--data-dir=", "--etcd-keyfile=k", "--logging-format=xml"}, code: 2,
+			stderr: `^error: --data-dir must not be empty\n` +
 				`error: --etcd-keyfile requires --etcd-servers\n` +
 				`error: --etcd-certfile and --etcd-keyfile must be set together\n` +
 				`error: --logging-format: Invalid value: "xml": Unsupported log format\n` +

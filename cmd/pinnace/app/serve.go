@@ -100,11 +100,10 @@ func (c serverCommand) command() *cobra.Command {
 	command := &cobra.Command{
 		Use: c.use, Short: c.short, Long: c.long, Example: c.example,
 		SuggestFor: []string{"serve", "server", "run", "start"},
-		// Flags are parsed by parseFlags, which reports every invalid flag. cobra would stop at the first one.
-		DisableFlagParsing: true,
 	}
 	o, err := customDefaults(c.preset, c.extension)
 	if err != nil {
+		command.DisableFlagParsing = true // the command has no flags, and "unknown flag" would hide the error
 		command.RunE = func(*cobra.Command, []string) error { return err }
 		return command
 	}
@@ -119,10 +118,10 @@ func (c serverCommand) command() *cobra.Command {
 	}
 	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, c.commonFlags) })
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		help, err := parseFlags(sets, args)
-		if help || wantsAllFlags(cmd) {
+		if wantsAllFlags(cmd) {
 			return cmd.Help()
 		}
+		err := onlyFlags(args)
 		if os.Getenv(testsettings.SubprocessEnv) != "" {
 			o.Test.NoEmptyLists = true
 			o.Test.AllowAllNamespaces = true

@@ -4,6 +4,8 @@
 package app
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +15,19 @@ import (
 
 // maxSuggestions is the maximum number of suggested names, because a typed prefix can match many flags.
 const maxSuggestions = 3
+
+// withSuggestion adds similar names to the error about an unknown flag.
+func withSuggestion(flags *pflag.FlagSet, err error) error {
+	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	if !ok {
+		return err
+	}
+	// pflag reads a long flag with one dash as a group of shorthands.
+	if name, _, _ := strings.Cut(unknown.GetSpecifiedShortnames(), "="); flags.Lookup(name) != nil {
+		return fmt.Errorf("%w%s", err, didYouMean([]string{"--" + name}))
+	}
+	return fmt.Errorf("%w%s", err, suggestFlag(flags, unknown.GetSpecifiedName()))
+}
 
 // suggestFlag returns a suffix for the error about an unknown flag, or "" if no flag has a similar name.
 func suggestFlag(flags *pflag.FlagSet, typed string) string {
@@ -59,12 +74,10 @@ func configFileHint(flags *pflag.FlagSet, typed string) string {
 	default:
 		return ""
 	}
-	// Skip hidden flags, because parseFlags registers unknown flags as hidden.
-	has := func(name string) bool { return flags.Lookup(name) != nil && !flags.Lookup(name).Hidden }
 	switch {
-	case has(replacement):
+	case flags.Lookup(replacement) != nil:
 		return "; " + hint + replacement
-	case has("authorization-always-allow-paths"):
+	case flags.Lookup("authorization-always-allow-paths") != nil:
 		return "; in aggregated mode the cluster authenticates and authorizes requests"
 	}
 	return ""

@@ -132,7 +132,7 @@ func (f *testClusterFlags) serverOptions(cmd *cobra.Command, o Options) (none op
 	defaults.SecureServing.BindPort = 0
 	var sets cliflag.NamedFlagSets
 	defaults.AddFlags(&sets)
-	if _, err := parseFlags(sets, args); err != nil {
+	if err := parseFlags(sets, args); err != nil {
 		return none, err
 	}
 	completed, err := defaults.Complete()

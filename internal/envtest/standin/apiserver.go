@@ -115,7 +115,7 @@ func (s *APIServer) selectStorage(ctx context.Context, stop func()) (err error) 
 	transport := &s.options.Etcd.StorageConfig.Transport
 	var attached context.Context
 	attached, s.detach = context.WithCancel(context.WithoutCancel(ctx))
-	database, err := etcdrole.Attach(attached, distinct(transport.ServerList), stop)
+	database, err := etcdrole.Attach(attached, transport.ServerList, stop)
 	if database.DataDir != "" {
 		s.options.DataDir, s.options.Test.Etcd = database.DataDir, database.Settings
 		s.options.Test.Etcd.ImmediateProgress = true

@@ -121,7 +121,7 @@ func (s *APIServer) translate() error {
 	o.Admission.DisablePlugins = slices.DeleteFunc(o.Admission.DisablePlugins, func(name string) bool {
 		return slices.Contains(irrelevant, name) || slices.Contains(missing, name)
 	})
-	o.Admission.EnablePlugins = slices.DeleteFunc(distinct(o.Admission.EnablePlugins), func(name string) bool {
+	o.Admission.EnablePlugins = slices.DeleteFunc(o.Admission.EnablePlugins, func(name string) bool {
 		if slices.Contains(missing, name) {
 			errs = append(errs, fmt.Errorf("--enable-admission-plugins=%s is not supported", name))
 		}
@@ -154,9 +154,6 @@ func (s *APIServer) selectAuthorizer() error {
 	}
 	return nil
 }
-
-// distinct removes repeated values from a list flag. The command line is parsed again after each unknown flag, which repeats them.
-func distinct(values []string) []string { return slices.Compact(slices.Sorted(slices.Values(values))) }
 
 // checkRuntimeConfig rejects the entries that disable a served API, or enable one that is missing.
 func (s *APIServer) checkRuntimeConfig() []error {

@@ -184,17 +184,17 @@ func TestProcessStartupErrors(t *testing.T) {
 			want: []string{`^error: .*/proc/self/data.*no such file or directory`},
 		},
 		"every bad flag is reported": {
-			args: []string{"standalone", "--data-dir=", "--secure-port=70000", "--etcd-cafile=x", "--nonsense", "--max-requests-inflight=-1"}, code: 2,
+			args: []string{"standalone", "--data-dir=", "--secure-port=70000", "--etcd-cafile=x", "--max-requests-inflight=-1"}, code: 2,
 			want: []string{
-				`^error: unknown flag --nonsense$`, `^error: --data-dir must not be empty$`, `^error: --etcd-cafile requires --etcd-servers$`,
+				`^error: --data-dir must not be empty$`, `^error: --etcd-cafile requires --etcd-servers$`,
 				`^error: --max-requests-inflight can not be negative value$`, `^error: --secure-port 70000 must be between 0 and 65535, inclusive; 0 picks a free port$`,
 				`^see: pinnace standalone --help$`,
 			},
 		},
 		"a value of the wrong type": {
-			args: []string{"standalone", "--secure-port=x", "--etcd-quota-bytes=1", "--data-dir=/x"}, code: 2,
+			args: []string{"standalone", "--secure-port=x", "--data-dir=/x"}, code: 2,
 			want: []string{
-				`^error: invalid argument "x" for "--secure-port" flag: .*$`, `^error: --etcd-quota-bytes 1 is too small, must be at least 16777216 \(16 MiB\)$`,
+				`^error: invalid argument "x" for "--secure-port" flag: .*$`,
 				`^see: pinnace standalone --help$`,
 			},
 		},
