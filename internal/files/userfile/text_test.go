@@ -29,7 +29,8 @@ func TestText(t *testing.T) {
 }
 
 func TestTextRejectsOtherEncodings(t *testing.T) {
-	const other, mixed = "found binary data, UTF-32, or UTF-16 without a byte order mark", "UTF-16 text is truncated or mixed"
+	const other = "found binary data, UTF-32, or UTF-16 without a byte order mark"
+	const mixed = "UTF-16 text is truncated or mixed"
 	for content, want := range map[string]string{
 		"a\x00\n\x00":                   "line 1: " + other,
 		"\x00a\x00\n":                   "line 1: " + other,
