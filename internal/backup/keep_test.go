@@ -24,7 +24,7 @@ import (
 
 func ensurePKI(t *testing.T, dataDir string) *servercerts.Bundle {
 	t.Helper()
-	bundle, err := servercerts.EnsureContext(t.Context(), servercerts.Config{Dir: filepath.Join(dataDir, datadir.PKIDir)})
+	bundle, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(dataDir, datadir.PKIDir)})
 	require.NoError(t, err)
 	return bundle
 }

@@ -48,11 +48,6 @@ type Backend interface {
 	// Quota returns the database size in bytes at which etcd rejects writes, or 0 for etcd before 3.6.
 	Quota(ctx context.Context) (int64, error)
 
-	// LeavePages does nothing.
-	//
-	// Deprecated: The kernel reclaims file-backed pages when it needs them.
-	LeavePages() error
-
 	// Ready returns a channel that is closed once etcd has served a linearizable read.
 	Ready() <-chan struct{}
 

@@ -266,8 +266,3 @@ func (e *Embedded) Version() string { return version.Version }
 
 // String implements Backend.
 func (e *Embedded) String() string { return "etcd in " + e.config.DataDir }
-
-// LeavePages does nothing.
-//
-// Deprecated: The kernel reclaims file-backed pages when it needs them.
-func (e *Embedded) LeavePages() error { return nil }

@@ -407,8 +407,3 @@ func (x *External) Quota(ctx context.Context) (int64, error) {
 	}
 	return status.DbSizeQuota, nil
 }
-
-// LeavePages does nothing.
-//
-// Deprecated: The kernel reclaims file-backed pages when it needs them.
-func (x *External) LeavePages() error { return nil }

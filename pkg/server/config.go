@@ -189,7 +189,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 			return nil, err
 		}
 	}
-	if c.dependencies, err = o.OpenDependenciesWithHost(ctx, c.host()); err != nil {
+	if c.dependencies, err = o.OpenDependencies(ctx, c.host()); err != nil {
 		return nil, err
 	}
 	c.handlers = c.newRunningHandlers()

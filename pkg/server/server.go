@@ -102,11 +102,6 @@ func (s *Server) StorageName() string {
 	return s.backend.String()
 }
 
-// LeavePages does nothing.
-//
-// Deprecated: The kernel reclaims the mapped pages of the database when it needs them.
-func (s *Server) LeavePages() error { return nil }
-
 // WriteKubeconfig writes an admin kubeconfig with mode 0600 and returns its path. The running server rewrites the file whenever
 // it renews the admin certificate. WriteKubeconfig returns an error in aggregated mode.
 func (s *Server) WriteKubeconfig(path string) (string, error) {

@@ -66,14 +66,7 @@ func (e *CostEstimator) Register(converter managedfields.TypeConverter, emptyObj
 	return nil
 }
 
-// CheckCost is like Estimator.Check, but has no schemas, so it also counts atomic lists and maps in a server-side apply.
-//
-// Deprecated: Use Estimator.Check.
-func CheckCost(kind types.PatchType, patch []byte, object runtime.Object, sets Sets) error {
-	return NewCostEstimator(sets).Check(kind, patch, object)
-}
-
-// CheckCost returns a 413 API error if the patch is too expensive to apply to the object. It does not modify the object. It returns
+// Check returns a 413 API error if the patch is too expensive to apply to the object. It does not modify the object. It returns
 // nil for a malformed patch, so that the patch handler can reject it with the usual error.
 func (e *CostEstimator) Check(kind types.PatchType, patch []byte, object runtime.Object) error {
 	if sized, ok := object.(interface{ Size() int }); ok && len(patch)+sized.Size() <= uncheckedSize && !hasAliases(kind, patch) {

@@ -107,7 +107,7 @@ func TestCheck(t *testing.T) {
 		variable = `{"name":"new#"}`
 		old      = `{"name":"old#"}`
 	)
-	sets, estimator := sets(), newEstimator(t)
+	estimator := newEstimator(t)
 	long, path := `"`+strings.Repeat("a", 1<<20)+`"`, strings.Repeat("/x", 1000)
 	for name, test := range map[string]struct {
 		kind     types.PatchType
@@ -207,9 +207,6 @@ func TestCheck(t *testing.T) {
 			before, err := json.Marshal(test.object)
 			require.NoError(t, err)
 			err = estimator.Check(test.kind, []byte(test.body), test.object)
-			if schemaless := patch.CheckCost(test.kind, []byte(test.body), test.object, sets); (schemaless != nil) != test.rejected {
-				t.Errorf("without schemas: got %v, want rejected: %t", schemaless, test.rejected)
-			}
 			if !test.rejected && err != nil {
 				t.Errorf("got %v, want no error", err)
 			}
@@ -248,9 +245,6 @@ func TestKeyed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if items, err := patch.Keyed(test.object, sets()); err != nil || (items > patch.MaxKeyed) != test.tooLong {
-				t.Errorf("without schemas: got %d items, error %v", items, err)
-			}
 			items, err := newEstimator(t).Keyed(test.object)
 			require.NoError(t, err)
 			if tooLong := items > patch.MaxKeyed; tooLong != test.tooLong {

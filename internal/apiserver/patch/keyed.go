@@ -51,13 +51,6 @@ func isSet(list spec.Extensions) bool {
 	return kind == "set" || (!declared && !keyed && strings.HasPrefix(strategy, "merge"))
 }
 
-// Keyed is like Estimator.Keyed, but has no schemas, so it also counts atomic lists and maps.
-//
-// Deprecated: Use Estimator.Keyed.
-func Keyed(object runtime.Object, sets Sets) (int, error) {
-	return NewCostEstimator(sets).Keyed(object)
-}
-
 // Keyed estimates the field manager's cost for all associative lists and granular maps in object. The result is the length of a
 // single list that would cost the same. A result of at most MaxKeyed may be an overestimate.
 func (e *CostEstimator) Keyed(object runtime.Object) (int, error) {

@@ -20,7 +20,7 @@ func TestEtcdCertificates(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	generate := func(lifetime time.Duration) map[string][]byte {
-		bundle, err := servercerts.Ensure(servercerts.Config{Dir: t.TempDir()})
+		bundle, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: t.TempDir()})
 		require.NoError(t, err)
 		pair, err := bundle.CA.IssueClient("etcd", nil, lifetime)
 		require.NoError(t, err)

@@ -19,7 +19,7 @@ import (
 func TestIssueClient(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	bundle, err := Ensure(Config{Dir: dir})
+	bundle, err := Ensure(t.Context(), Config{Dir: dir})
 	require.NoError(t, err)
 	ca, err := LoadCA(dir)
 	require.NoError(t, err)
@@ -68,7 +68,7 @@ func TestLoadCAErrors(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "pki")
-			_, err := Ensure(Config{Dir: dir})
+			_, err := Ensure(t.Context(), Config{Dir: dir})
 			require.NoError(t, err)
 			require.NoError(t, tt.change(dir))
 			want := strings.ReplaceAll(tt.want, "DIR", dir)
@@ -83,7 +83,7 @@ func TestLoadCAErrors(t *testing.T) {
 func TestLoadCARestrictsPermissions(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "pki")
-	_, err := Ensure(Config{Dir: dir})
+	_, err := Ensure(t.Context(), Config{Dir: dir})
 	require.NoError(t, err)
 	key := filepath.Join(dir, "ca.key")
 	require.NoError(t, errors.Join(os.Chmod(dir, 0o755), os.Chmod(key, 0o644)))

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/big"
 	"net"
 	"strings"
 	"time"
@@ -64,9 +63,6 @@ func (ca KeyPair) IssueClient(name string, groups []string, lifetime time.Durati
 	template := leafTemplate(pkix.Name{CommonName: name, Organization: groups}, x509.ExtKeyUsageClientAuth, now.Add(-certs.Backdate), now.Add(lifetime))
 	return generateKeyPair(name, ca.certifier(template, nil))
 }
-
-// SerialNumber returns a random positive number of up to 128 bits (RFC 5280, 4.1.2.2 allows 160).
-func SerialNumber(random io.Reader) (*big.Int, error) { return certs.NewSerialNumber(random) }
 
 func leafTemplate(subject pkix.Name, usage x509.ExtKeyUsage, notBefore, notAfter time.Time) *x509.Certificate {
 	return &x509.Certificate{

@@ -107,14 +107,9 @@ type pair struct {
 	certFile, keyFile string
 }
 
-// Ensure is EnsureContext with a background context.
-func Ensure(config Config) (*Bundle, error) {
-	return EnsureContext(context.Background(), config) //nolint:forbidigo // the wait for the lock has its own timeout
-}
-
-// EnsureContext creates or renews the files that the package comment describes, and returns their contents. If another
+// Ensure creates or renews the files that the package comment describes, and returns their contents. If another
 // process has locked the directory, it waits for up to ten seconds, or until ctx is done. It logs to the logger in ctx.
-func EnsureContext(ctx context.Context, config Config) (*Bundle, error) {
+func Ensure(ctx context.Context, config Config) (*Bundle, error) {
 	if config.Clock == nil {
 		config.Clock = clock.RealClock{}
 	}

@@ -664,7 +664,7 @@ func TestEnsureConcurrently(t *testing.T) {
 	for n := range bundles {
 		running.Go(func() {
 			var err error
-			if bundles[n], err = Ensure(Config{Dir: dir}); err != nil { // uses the real clock and host name
+			if bundles[n], err = Ensure(t.Context(), Config{Dir: dir}); err != nil { // uses the real clock and host name
 				t.Error(err)
 			}
 		})
@@ -684,7 +684,7 @@ func TestWriteKubeconfig(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.config.Clock = nil
-	bundle, err := Ensure(f.config)
+	bundle, err := Ensure(t.Context(), f.config)
 	require.NoError(t, err)
 	serving, err := tls.X509KeyPair(bundle.Serving.CertPEM, bundle.Serving.KeyPEM)
 	require.NoError(t, err)

@@ -51,7 +51,7 @@ func TestUserProvidedCA(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			bundle, err := EnsureContext(t.Context(), Config{Dir: dir})
+			bundle, err := Ensure(t.Context(), Config{Dir: dir})
 			if err != nil || test.err != "" {
 				if err == nil || test.err == "" || !strings.Contains(err.Error(), test.err) {
 					t.Errorf("error is %v, want %q", err, test.err)

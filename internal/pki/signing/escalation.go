@@ -78,3 +78,10 @@ func (a *authority) mayChainTo(roots []*x509.Certificate) bool {
 			return !root.BasicConstraintsValid || root.MaxPathLen < 0 || root.MaxPathLen >= between
 		})
 }
+
+func (o Options) clientCAs() []*x509.Certificate {
+	if o.ClientCAs == nil {
+		return nil
+	}
+	return o.ClientCAs()
+}

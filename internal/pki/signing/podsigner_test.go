@@ -149,7 +149,7 @@ func TestCAProblemsDoNotDenyPods(t *testing.T) {
 	} {
 		var trusted []*x509.Certificate
 		ca := makeCA(t, nil, "Ed25519", change)
-		signer := newPodSigner(t, fileAuthority(t, "pods", ca), "", signing.Options{Believed: func() []*x509.Certificate { return trusted }}) // the deprecated name must keep working
+		signer := newPodSigner(t, fileAuthority(t, "pods", ca), "", signing.Options{ClientCAs: func() []*x509.Certificate { return trusted }})
 		if want == trustedLater {
 			trusted = append(trusted, ca.Certificate)
 		}

@@ -36,10 +36,6 @@ type Options struct {
 	// ClientCAs, if set, returns the CAs that this server trusts for client authentication, in addition to its own CA. Signers use
 	// them to refuse certificates that would escalate privileges.
 	ClientCAs func() []*x509.Certificate
-	// Believed is the former name of ClientCAs. If both are set, the CAs from both functions are used.
-	//
-	// Deprecated: Use ClientCAs.
-	Believed func() []*x509.Certificate
 	// Compromised, if set, reports whether a key must not be certified.
 	Compromised func(crypto.PublicKey) bool
 	// Loaded, if set, is the result of an earlier call to New with the same configuration. New reuses its CAs instead of reading

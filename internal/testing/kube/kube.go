@@ -135,7 +135,7 @@ func (c *Cluster) Start(ctx context.Context) (err error) {
 		}
 		c.temporary = true
 	}
-	if c.bundle, err = servercerts.Ensure(servercerts.Config{Dir: filepath.Join(c.Dir, "pki")}); err != nil {
+	if c.bundle, err = servercerts.Ensure(ctx, servercerts.Config{Dir: filepath.Join(c.Dir, "pki")}); err != nil {
 		return err
 	}
 	if err := c.provideEtcd(ctx); err != nil {

@@ -54,7 +54,7 @@ func TestServers(t *testing.T) {
 }
 
 func reachesExtension(t *testing.T, cluster *Cluster, client kubernetes.Interface) {
-	identity, err := servercerts.Ensure(servercerts.Config{Dir: t.TempDir(), Names: []string{"echo.elsewhere.svc"}})
+	identity, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: t.TempDir(), Names: []string{"echo.elsewhere.svc"}})
 	require.NoError(t, err)
 	serving, err := tls.X509KeyPair(identity.Serving.CertPEM, identity.Serving.KeyPEM)
 	require.NoError(t, err)

@@ -53,17 +53,12 @@ func TestDeclarativeValidation(t *testing.T) {
 		if len(want) != len(test.want) {
 			t.Fatalf("%s: upstream returned %v", name, want)
 		}
-		for _, rules := range []rest.DeclarativeValidationStrategy{
-			strategy.NewDeclarativeValidation(scheme),
-			strategy.NewDeclaredRules(scheme, corev1.SchemeGroupVersion, &corev1.Namespace{}),
-		} {
-			if diff := cmp.Diff(want, found(rules)); diff != "" {
-				t.Errorf("%s, %T (-upstream +got):\n%s", name, rules, diff)
-			}
-			for i := range test.want {
-				if seen[i] == test.want[i] {
-					t.Errorf("%s, %T: the validation function got the caller's object, want a copy", name, rules)
-				}
+		if diff := cmp.Diff(want, found(strategy.NewDeclarativeValidation(scheme))); diff != "" {
+			t.Errorf("%s (-upstream +got):\n%s", name, diff)
+		}
+		for i := range test.want {
+			if seen[i] == test.want[i] {
+				t.Errorf("%s: the validation function got the caller's object, want a copy", name)
 			}
 		}
 	}

@@ -17,7 +17,7 @@ import (
 
 func TestValidateAuthentication(t *testing.T) {
 	dir := t.TempDir()
-	bundle, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(dir, "pki")})
+	bundle, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(dir, "pki")})
 	require.NoError(t, err)
 	for name, content := range map[string]string{
 		"tokens": "sesame,ann,1\n", "half": "sesame,ann\n", "text": "hello",

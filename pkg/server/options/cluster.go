@@ -78,13 +78,6 @@ func NewAggregated() (*Options, error) {
 	return o, nil
 }
 
-// GoawayChanceIsSet reports whether ServerRun.GoawayChance was chosen in aggregated mode.
-//
-// Deprecated: The default is 0, and any other value applies. Read ServerRun.GoawayChance instead.
-func (o *Options) GoawayChanceIsSet() bool {
-	return o.ServerRun.GoawayChance != 0 || (o.goawayFlag != nil && o.goawayFlag.Changed)
-}
-
 // ServiceName splits Service into its namespace and name.
 func (c *Cluster) ServiceName() (namespace, name string) {
 	namespace, name, _ = strings.Cut(c.Service, "/")

@@ -130,8 +130,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		"shutdown-send-retry-after", "shutdown-watch-termination-grace-period", "storage-initialization-timeout",
 		"strict-transport-security-directives")
 	if o.Cluster != nil {
-		o.goawayFlag = serving.Lookup("goaway-chance")
-		o.goawayFlag.Usage = "Fraction of requests, from 0 (off) to 0.02, that make kube-apiserver reconnect, at most once a minute. " +
+		serving.Lookup("goaway-chance").Usage = "Fraction of requests, from 0 (off) to 0.02, that make kube-apiserver reconnect, at most once a minute. " +
 			"That spreads the load across replicas, but fails some writes with 503. Set it only if clients retry them."
 	}
 	pick(serving, o.Features.AddFlags, "enable-priority-and-fairness")

@@ -20,7 +20,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/features"
@@ -129,8 +128,6 @@ type Options struct {
 	hostWebhooks *testkinds.Webhooks
 	// setup is nil until Extend is called.
 	setup *setup
-	// goawayFlag is nil until AddFlags is called in aggregated mode.
-	goawayFlag *pflag.Flag
 }
 
 // NewStandalone returns the default options of standalone mode. The server listens on 127.0.0.1, generates its own

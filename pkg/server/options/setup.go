@@ -111,14 +111,9 @@ func (o *Options) runSetup() error {
 	return errors.Join(errs...)
 }
 
-// OpenDependencies is OpenDependenciesWithHost without a host cluster.
-func (c CompletedOptions) OpenDependencies(ctx context.Context) (*dependency.Set, error) {
-	return c.OpenDependenciesWithHost(ctx, dependency.Host{})
-}
-
-// OpenDependenciesWithHost calls the function that Extension.Setup returned, with a Set that has host. server.NewConfig calls it,
+// OpenDependencies calls the function that Extension.Setup returned, with a Set that has host. server.NewConfig calls it,
 // and the server closes the result. On error, it closes what was opened.
-func (c CompletedOptions) OpenDependenciesWithHost(ctx context.Context, host dependency.Host) (*dependency.Set, error) {
+func (c CompletedOptions) OpenDependencies(ctx context.Context, host dependency.Host) (*dependency.Set, error) {
 	deps := &dependency.Set{}
 	dependency.Provide(deps, host)
 	if c.setup == nil {

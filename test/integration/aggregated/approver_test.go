@@ -63,7 +63,7 @@ func TestRevokePodCertificate(t *testing.T) {
 	t.Parallel()
 	require.FullRun(t)
 	needCluster(t)
-	files, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	files, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	flag := signersFlag(t, fmt.Sprintf(`
 authorities: [{name: web}, {name: pods, certificateFile: %q, keyFile: %q}]

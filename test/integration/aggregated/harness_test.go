@@ -190,7 +190,7 @@ func cleanupContext(t *testing.T) context.Context {
 // credentials.
 func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	t.Helper()
-	files, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki"), Names: []string{"pinnace.pinnace-system.svc"}})
+	files, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki"), Names: []string{"pinnace.pinnace-system.svc"}})
 	require.NoError(t, err)
 	o, err := options.NewAggregated()
 	require.NoError(t, err)

@@ -31,7 +31,7 @@ func TestMoveFromTakeover(t *testing.T) {
 	)
 	h := needHost(t)
 	ns := h.newNamespace(t)
-	serving, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	serving, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	service, err := newEndpoints(t.Context())
 	require.NoError(t, err)

@@ -111,7 +111,7 @@ func (s signingServer) events(path string) string {
 func TestSigners(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
-	serving, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	serving, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	proxy := shared.cluster.FrontProxyCA()
 	proxyFiles := fmt.Sprintf("certificateFile: %q, keyFile: %q", writeSignersFile(t, string(proxy.CertPEM)), writeSignersFile(t, string(proxy.KeyPEM)))

@@ -32,7 +32,7 @@ import (
 
 func newCA(t *testing.T) *servercerts.Bundle {
 	t.Helper()
-	bundle, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	bundle, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	return bundle
 }
@@ -224,7 +224,7 @@ func TestFilesAreReloaded(t *testing.T) {
 
 	// Issue a new serving certificate from the same CA.
 	require.NoError(t, os.Remove(serving.ServingCertFile))
-	next, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Dir(serving.CAFile), Names: []string{"next.example"}})
+	next, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Dir(serving.CAFile), Names: []string{"next.example"}})
 	require.NoError(t, err)
 	ts.WriteFile(t, path("tls.crt"), string(next.Serving.CertPEM))
 	ts.WriteFile(t, path("tls.key"), string(next.Serving.KeyPEM))

@@ -163,7 +163,7 @@ func newReplicas(t *testing.T, args ...string) []*replica {
 	t.Helper()
 	program, signers := testserver.Binary(t), &server{signers: filepath.Join(t.TempDir(), "signers.yaml")}
 	signers.configure(t, `signers: [{signerName: kubernetes.io/kube-apiserver-client, authority: pinnace, approval: [{name: all, expression: "true"}]}]`)
-	own, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	own, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	var replicas []*replica
 	for range 3 {

@@ -23,7 +23,7 @@ import (
 
 func replaceCA(t *testing.T, dir string) *x509.Certificate {
 	t.Helper()
-	made, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
+	made, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(t.TempDir(), "pki")})
 	require.NoError(t, err)
 	for name, content := range map[string][]byte{"ca.crt": made.CA.CertPEM, "ca.key": made.CA.KeyPEM} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))

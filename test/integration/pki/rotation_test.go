@@ -194,7 +194,7 @@ func awaitAdmin(t *testing.T, dataDir, issuer string) (admin credential) {
 func TestExpiredOwnCAIsReplaced(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	old, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-11, 0, 0))})
+	old, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-11, 0, 0))})
 	require.NoError(t, err)
 	ts.StartProcess(t, dir)
 	config, err := clientcmd.BuildConfigFromFlags("", filepath.Join(dir, "admin.kubeconfig"))
@@ -210,7 +210,7 @@ func TestExpiredOwnCAIsReplaced(t *testing.T) {
 func TestRotationStartsBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	old, err := servercerts.Ensure(servercerts.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-9, 0, 0))})
+	old, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(dir, "pki"), Clock: clocktesting.NewFakePassiveClock(time.Now().AddDate(-9, 0, 0))})
 	require.NoError(t, err)
 	keys := start(t, &envtest.Environment{DataDir: dir}).awaitKeys(t, "pinnace", active, pending)
 	if got, want := time.Until(keys[1].NextPhaseTime.Time), time.Until(old.CA.Certificate.NotAfter)/2; (got - want).Abs() > time.Hour {

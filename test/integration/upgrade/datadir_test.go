@@ -73,7 +73,7 @@ func testPKIFiles(t *testing.T, release string) {
 	dir := unpack(t, dataDirFixture(release))
 	want := [][]byte{readFile(t, dir, serverPKI, "ca.crt"), readFile(t, dir, serverPKI, "admin.crt"), readFile(t, dir, devicesPKI, "ca.crt")}
 	clock := clocktesting.NewFakePassiveClock(parseCertificate(t, want[0]).NotBefore.Add(48 * time.Hour))
-	bundle, err := servercerts.EnsureContext(t.Context(), servercerts.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
+	bundle, err := servercerts.Ensure(t.Context(), servercerts.Config{Dir: filepath.Join(dir, serverPKI), Clock: clock})
 	require.NoError(t, err)
 	devices, err := servercerts.EnsureAuthority(t.Context(), servercerts.AuthorityConfig{Dir: filepath.Join(dir, devicesPKI), Name: "devices", Clock: clock})
 	require.NoError(t, err)

@@ -51,8 +51,8 @@ func (m *Manager) ensure(ctx context.Context) (*servercerts.Bundle, *keyring.Rin
 		return nil, nil, err
 	}
 	if !found {
-		// EnsureContext generates the CA, or reports what is wrong with its files.
-		if _, err := servercerts.EnsureContext(ctx, m.config); err != nil {
+		// Ensure generates the CA, or reports what is wrong with its files.
+		if _, err := servercerts.Ensure(ctx, m.config); err != nil {
 			return nil, nil, err
 		}
 		if ring, _, err = m.rings.dir(signers.OwnAuthority).Load(ctx); err != nil {
@@ -68,7 +68,7 @@ func (m *Manager) ensure(ctx context.Context) (*servercerts.Bundle, *keyring.Rin
 	if ring, err = m.loadUnexpired(ctx); err != nil {
 		return nil, nil, err
 	}
-	bundle, err := servercerts.EnsureContext(ctx, m.config)
+	bundle, err := servercerts.Ensure(ctx, m.config)
 	return bundle, &ring, err
 }
 
