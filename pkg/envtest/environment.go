@@ -36,7 +36,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -72,8 +71,6 @@ type Environment struct {
 	Args []string
 	// Options is called, if set, to modify the options after Args is parsed. It cannot be used with Program.
 	Options func(*options.Options)
-	// Groups are out-of-tree API groups to serve in addition to the built-in ones. They cannot be used with Program.
-	Groups []registry.Group
 	// Extension describes a custom server. Use the same value that you pass to app.Run. If Program is set, Extension only provides
 	// the defaults of --service and --serving-secret.
 	Extension options.Extension
@@ -283,8 +280,8 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 		return nil, nil, fmt.Errorf("parsing Args %q: %w", e.Args, err)
 	}
 	if e.Program != "" {
-		if e.Options != nil || e.Groups != nil {
-			return nil, nil, errors.New("cannot use Options or Groups with Program; pass flags in Args instead")
+		if e.Options != nil {
+			return nil, nil, errors.New("cannot use Options with Program; pass flags in Args instead")
 		}
 		program := launcher.Program{
 			Path:        e.Program,
@@ -304,7 +301,7 @@ func (e *Environment) prepareStart() (start func(context.Context) (*launcher.Ser
 	if kinds := completed.TestKinds(); kinds != nil && kinds.ClusterControllers() != nil {
 		e.assumed = kinds.Assumptions()
 	}
-	inProcess := launcher.InProcess{Options: completed, Groups: e.Groups}
+	inProcess := launcher.InProcess{Options: completed}
 	return inProcess.Start, completed.Cluster, completed.Validate()
 }
 

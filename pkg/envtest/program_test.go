@@ -78,7 +78,7 @@ func TestFailedProgram(t *testing.T) {
 		},
 		"Options with Program": {
 			Environment{Program: program, Options: func(*options.Options) {}},
-			[]string{"cannot use Options or Groups with Program; pass flags in Args instead"},
+			[]string{"cannot use Options with Program; pass flags in Args instead"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

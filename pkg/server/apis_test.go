@@ -77,7 +77,7 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 		}
 		return map[string]rest.Storage{"ships": wrappedShips{store, &watches}}, err
 	}
-	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), group)
+	c, err := NewConfig(t.Context(), optionsWithGroups(t, group))
 	require.NoError(t, err)
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
@@ -127,7 +127,7 @@ func TestDeclaredListsAreCachedUnlessWrapped(t *testing.T) {
 			if test.wrapsStorage {
 				group.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) { return declared.Storage(deps) }
 			}
-			c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), group)
+			c, err := NewConfig(t.Context(), optionsWithGroups(t, group))
 			require.NoError(t, err)
 			if test.wrapsGetter {
 				c.Generic.RESTOptionsGetter = wrappedGetter{c.Generic.RESTOptionsGetter}

@@ -151,9 +151,8 @@ type preShutdownHook struct {
 }
 
 // NewConfig locks the data directory, opens a custom server's dependencies, starts or connects to etcd, loads certificates,
-// binds the port and configures all components. On error it releases what it has opened. extraGroups lists out-of-tree API
-// groups to serve in addition to the built-in ones.
-func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...registry.Group) (_ *Config, err error) {
+// binds the port and configures all components. On error it releases what it has opened.
+func NewConfig(ctx context.Context, o options.CompletedOptions) (_ *Config, err error) {
 	o, files, err := o.OpenFiles(ctx)
 	if err != nil {
 		return nil, err
@@ -175,7 +174,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions, extraGroups ...r
 	if c.mode, err = newMode(c); err != nil {
 		return nil, err
 	}
-	if err := c.mode.selectGroups(ctx, append(o.Extension().AllGroups(), extraGroups...)); err != nil {
+	if err := c.mode.selectGroups(ctx, o.Extension().AllGroups()); err != nil {
 		return nil, err
 	}
 	cbor := utilfeature.DefaultFeatureGate.Enabled(features.CBORServingAndStorage)

@@ -171,7 +171,7 @@ func TestConfigClose(t *testing.T) {
 func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 	t.Parallel()
 	others := fleet()
-	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), others)
+	c, err := NewConfig(t.Context(), optionsWithGroups(t, others))
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	if len(c.Groups) != len(standalone.Groups())+1 || len(c.Groups) != len(c.Served) {

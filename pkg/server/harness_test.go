@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -36,6 +37,12 @@ func newOptions(t testing.TB, dir string, change func(*options.Options)) options
 	require.NoError(t, err)
 	require.NoError(t, c.Validate())
 	return c
+}
+
+// optionsWithGroups returns the options of a server that also serves groups.
+func optionsWithGroups(t testing.TB, groups ...registry.Group) options.CompletedOptions {
+	t.Helper()
+	return newOptions(t, t.TempDir(), func(o *options.Options) { require.NoError(t, o.Extend(options.Extension{Groups: groups})) })
 }
 
 // newConfig returns a Config that the caller must close or pass to New.

@@ -51,7 +51,7 @@ func TestAKindWithoutProtobuf(t *testing.T) {
 		metadata  = protobuf + as + "," + runtime.ContentTypeJSON + as
 		namespace = "/api/v1/namespaces/harbour"
 	)
-	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), fleet())
+	c, err := NewConfig(t.Context(), optionsWithGroups(t, fleet()))
 	require.NoError(t, err)
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)

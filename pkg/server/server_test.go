@@ -325,7 +325,7 @@ func TestKeysOfResources(t *testing.T) {
 	t.Parallel()
 	navy := fleet() // a second group with the same Go types
 	navy.Name = "navy.example.com"
-	c, err := NewConfig(t.Context(), newOptions(t, t.TempDir(), nil), fleet(), navy)
+	c, err := NewConfig(t.Context(), optionsWithGroups(t, fleet(), navy))
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
 	for _, group := range c.Groups {

@@ -37,7 +37,7 @@ func TestHomeDirIsExpanded(t *testing.T) {
 
 func TestPathFlagsAreRecognized(t *testing.T) {
 	t.Parallel()
-	visitCommands(newRoot(nil), func(cmd *cobra.Command) {
+	visitCommands(newCommands(Options{}), func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 			for _, start := range []string{"Path ", "File ", "Directory ", "PEM ", "CSV ", "Kubeconfig "} {
 				if strings.HasPrefix(flag.Usage, start) && flag.Value.Type() == "string" && !pathFlag.MatchString(flag.Name) {

@@ -30,7 +30,7 @@ func TestCLIReference(t *testing.T) {
 	// Set the environment variables that determine the default for --data-dir.
 	t.Setenv("XDG_DATA_HOME", "")
 	t.Setenv("HOME", "~")
-	want := renderReference(newRoot(nil))
+	want := renderReference(newCommands(Options{}))
 	if *updateReference {
 		require.NoError(t, os.WriteFile(referencePath, []byte(want), 0o644))
 	}

@@ -20,7 +20,7 @@ import (
 
 const releasedReference = "docs/reference/cli.md"
 
-func unchangedRoot() *cobra.Command { return newRoot(nil) }
+func unchangedRoot() *cobra.Command { return newCommands(Options{}) }
 
 // TestReleasedCommands tries the command lines that the last release's user documentation shows.
 func TestReleasedCommands(t *testing.T) {

@@ -23,7 +23,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/internal/version"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -41,10 +40,9 @@ func (e usageError) Error() string { return e.err.Error() }
 func (e usageError) Unwrap() error { return e.err }
 
 // Execute runs the command in args until it finishes or ctx is done, and returns the exit code. It prints each error as one line
-// on stderr. extraGroups lists out-of-tree API groups to serve in addition to the built-in ones. To give such a server its own
-// name and data directory, use Run instead.
-func Execute(ctx context.Context, args []string, stdout, stderr io.Writer, extraGroups ...registry.Group) int {
-	return execute(ctx, newRoot(extraGroups), args, stdout, stderr)
+// on stderr. To serve your own API groups, use Run.
+func Execute(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	return execute(ctx, newCommands(Options{}), args, stdout, stderr)
 }
 
 // ExecuteWithTestKinds is like Execute, but envtest, setup-envtest and test-cluster also serve the given kinds.
@@ -86,8 +84,6 @@ func printError(stderr io.Writer, err error) {
 		_, _ = fmt.Fprintf(stderr, "error: %s\n", printable.Text(strings.ReplaceAll(line, "\t", "  ")))
 	}
 }
-
-func newRoot(others []registry.Group) *cobra.Command { return newCommands(Options{Groups: others}) }
 
 func newCommands(o Options) *cobra.Command {
 	root := &cobra.Command{

@@ -10,7 +10,6 @@ import (
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/memory"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -18,8 +17,6 @@ import (
 // InProcess describes a server that runs in this process.
 type InProcess struct {
 	Options options.CompletedOptions
-	// Groups are served in addition to those of Options.
-	Groups []registry.Group
 	// OwnsProcess lets the server force garbage collections, which affect the whole process. It must be false in the
 	// process of a user's test.
 	OwnsProcess bool
@@ -72,7 +69,7 @@ func (p InProcess) start(ctx context.Context) (*Server, error) {
 }
 
 func (p InProcess) build(ctx context.Context) (*server.Server, error) {
-	config, err := server.NewConfig(ctx, p.Options, p.Groups...)
+	config, err := server.NewConfig(ctx, p.Options)
 	if err != nil {
 		return nil, err
 	}

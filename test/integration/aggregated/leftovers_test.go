@@ -149,8 +149,8 @@ func (c *leftoverCluster) start(t *testing.T) {
 	t.Helper()
 	server := &envtest.Environment{
 		Cluster: c.admin, StartTimeout: require.Timeout, StopTimeout: require.Timeout,
-		Args:   installed(t, c.Cluster, "--etcd-servers="+c.EtcdEndpoint(), "--etcd-prefix=/leftovers", "--daemonset-namespaces=projected"),
-		Groups: []registry.Group{noteGroup("etcd.test", nil), noteGroup("own.test", &c.notes)},
+		Args:      installed(t, c.Cluster, "--etcd-servers="+c.EtcdEndpoint(), "--etcd-prefix=/leftovers", "--daemonset-namespaces=projected"),
+		Extension: options.Extension{Groups: []registry.Group{noteGroup("etcd.test", nil), noteGroup("own.test", &c.notes)}},
 	}
 	_, err := server.Start(t.Context())
 	require.NoError(t, err)
