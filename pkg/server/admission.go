@@ -9,7 +9,6 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
-	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
 // buildAdmissionChain lists all admission steps in the order in which they run. The chain runs twice: once for the steps that
@@ -35,10 +34,6 @@ func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admi
 	steps = append(steps, c.projection.Verdict)
 	steps = slices.DeleteFunc(steps, func(step admission.Interface) bool { return step == nil })
 
-	// These wrappers admit whatever the steps admit.
-	chain := c.handlers.trackAdmission(admission.NewChainHandler(steps...))
-	if c.options.AllowPrivileged {
-		chain = privileged.Admission{Interface: chain}
-	}
-	return chain
+	// This wrapper admits whatever the steps admit.
+	return c.handlers.trackAdmission(admission.NewChainHandler(steps...))
 }

@@ -170,7 +170,6 @@ func NewConfig(ctx context.Context, o options.CompletedOptions) (_ *Config, err 
 			return nil, err
 		}
 	}
-	c.removeServer = privileged.AddServer(o.AllowPrivileged)
 	if c.mode, err = newMode(c); err != nil {
 		return nil, err
 	}
@@ -188,7 +187,7 @@ func NewConfig(ctx context.Context, o options.CompletedOptions) (_ *Config, err 
 			return nil, err
 		}
 	}
-	if c.dependencies, err = o.OpenDependencies(ctx, c.host()); err != nil {
+	if c.dependencies, err = o.OpenDependencies(c.withPrivileges(ctx), c.host()); err != nil {
 		return nil, err
 	}
 	c.handlers = c.newRunningHandlers()
@@ -218,6 +217,14 @@ func NewConfig(ctx context.Context, o options.CompletedOptions) (_ *Config, err 
 		return nil, err
 	}
 	return c, nil
+}
+
+// withPrivileges applies --allow-privileged to work outside a request. The handler chain does that for requests.
+func (c *Config) withPrivileges(ctx context.Context) context.Context {
+	if c.options.AllowPrivileged {
+		return privileged.Allow(ctx)
+	}
+	return ctx
 }
 
 func newMode(c *Config) (mode, error) {

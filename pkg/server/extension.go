@@ -31,7 +31,7 @@ func (c *Config) applyExtension() error {
 				return fmt.Errorf("controller %s: %w", controller.Name, err)
 			}
 			byName[controller.Name] = func(ctx context.Context) error {
-				return run(ctx, rest.AddUserAgent(c.extensionClientConfig(), controller.Name))
+				return run(c.withPrivileges(ctx), rest.AddUserAgent(c.extensionClientConfig(), controller.Name))
 			}
 		}
 	}

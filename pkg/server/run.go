@@ -78,7 +78,6 @@ func (s *Server) Close(ctx context.Context) error {
 // resources holds what NewConfig has opened. A field is nil until it is opened.
 type resources struct {
 	files         io.Closer
-	removeServer  func()
 	dataDir       *etcd.DirLock
 	dependencies  *dependency.Set
 	backend       backend
@@ -115,9 +114,6 @@ func (r resources) release(ctx context.Context) error {
 	}
 	if r.dataDir != nil {
 		errs = append(errs, r.dataDir.Release())
-	}
-	if r.removeServer != nil {
-		r.removeServer()
 	}
 	if r.files != nil {
 		errs = append(errs, r.files.Close())

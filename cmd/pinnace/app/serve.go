@@ -179,7 +179,7 @@ func (c serverCommand) serve(ctx context.Context, o options.CompletedOptions, ou
 	// Do not log the API warnings that the server's own loopback clients receive.
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})
 	if o.AllowPrivileged {
-		// A custom server may validate pod templates outside of its registries. Those follow the flag even if this fails.
+		// A custom server may call the validation of k8s.io/kubernetes itself. The server's contexts carry the flag even if this fails.
 		_ = podtemplate.AllowPrivileged(true)
 	}
 

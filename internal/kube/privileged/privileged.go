@@ -24,7 +24,7 @@ const Remedy = "to allow privileged and host process containers, start Pinnace w
 
 type allowedKey struct{}
 
-// Allow marks a request that may store privileged and host process containers.
+// Allow marks a request or a task that may store privileged and host process containers.
 func Allow(ctx context.Context) context.Context { return context.WithValue(ctx, allowedKey{}, true) }
 
 // AllowAll marks every request, for a server with --allow-privileged.
@@ -34,10 +34,10 @@ func AllowAll(next http.Handler) http.Handler {
 	})
 }
 
-// Allowed reports whether a request is marked.
+// Allowed reports whether ctx is marked.
 func Allowed(ctx context.Context) bool { return ctx.Value(allowedKey{}) != nil }
 
-// Filter removes the errors about such containers if the request is marked. Otherwise, it adds a warning that names the flag.
+// Filter removes the errors about such containers if ctx is marked. Otherwise, it adds a warning that names the flag.
 func Filter(ctx context.Context, errs field.ErrorList) field.ErrorList {
 	if !slices.ContainsFunc(errs, isRefusal) {
 		return errs
@@ -56,17 +56,17 @@ func isRefusal(err *field.Error) bool {
 	return err.Type == field.ErrorTypeForbidden && (aboutPrivileged || aboutHostProcess)
 }
 
-// Exempt is Filter for a DaemonSet. old is nil on creation.
+// ForUpdate returns the context in which to validate the update of a DaemonSet.
 //
 // After projection is disabled, the spec of a former source stays valid. Otherwise nobody could remove its finalizers.
-func Exempt(ctx context.Context, ds, old *appsv1.DaemonSet, errs field.ErrorList) field.ErrorList {
+func ForUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) context.Context {
 	if keepsProjectedSpec(ds, old) {
-		ctx = Allow(ctx)
+		return Allow(ctx)
 	}
-	return Filter(ctx, errs)
+	return ctx
 }
 
 func keepsProjectedSpec(ds, old *appsv1.DaemonSet) bool {
-	return old != nil && ds.Generation == old.Generation &&
+	return ds.Generation == old.Generation &&
 		slices.ContainsFunc(old.Status.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == ConditionProjected })
 }

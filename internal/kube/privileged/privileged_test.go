@@ -16,7 +16,7 @@ import (
 )
 
 // The errors come from upstream's validation, so this test fails if their wording changes.
-func TestExempt(t *testing.T) {
+func TestFilter(t *testing.T) {
 	ds := &appsv1.DaemonSet{}
 	require.NoError(t, yaml.UnmarshalStrict([]byte(`
 metadata: {namespace: agents, name: agent, generation: 2}
@@ -59,8 +59,11 @@ spec:
 		if test.enabled {
 			ctx = privileged.Allow(ctx)
 		}
+		if test.old != nil {
+			ctx = privileged.ForUpdate(ctx, ds, test.old)
+		}
 		var got []string
-		for _, err := range privileged.Exempt(ctx, ds, test.old, apps.ValidateDaemonSet(ds)) {
+		for _, err := range apps.ValidateDaemonSet(ctx, ds) {
 			got = append(got, err.Field)
 		}
 		if diff := cmp.Diff(test.want, got); diff != "" {

@@ -4,6 +4,7 @@
 package apps
 
 import (
+	"context"
 	"strconv"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -30,15 +31,15 @@ func ValidateDaemonSetName(name string, prefix bool) []string {
 }
 
 // ValidateDaemonSet validates a new DaemonSet.
-func ValidateDaemonSet(ds *appsv1.DaemonSet) field.ErrorList {
+func ValidateDaemonSet(ctx context.Context, ds *appsv1.DaemonSet) field.ErrorList {
 	template := podtemplate.Of(&ds.Spec.Template)
 	errs := builtin.ValidateMetadata(internalMetadata(ds), true, ValidateDaemonSetName, field.NewPath("metadata"))
-	return append(errs, validateDaemonSetSpec(ds, template, template.Options(nil))...)
+	return append(errs, validateDaemonSetSpec(ctx, ds, template, template.Options(nil))...)
 }
 
 // ValidateDaemonSetUpdate validates an update. Like upstream, it tolerates some errors that the old object already has. The
 // caller must have updated the template generation of ds.
-func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
+func ValidateDaemonSetUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
 	template := podtemplate.Of(&ds.Spec.Template)
 	options := template.Options(podtemplate.Of(&old.Spec.Template))
 	if metav1validation.LabelSelectorHasInvalidLabelValue(old.Spec.Selector) {
@@ -47,7 +48,7 @@ func ValidateDaemonSetUpdate(ds, old *appsv1.DaemonSet) field.ErrorList {
 
 	errs := builtin.ValidateMetadataUpdate(internalMetadata(ds), internalMetadata(old), field.NewPath("metadata"))
 	errs = append(errs, validateDaemonSetSpecChange(ds, old)...)
-	return append(errs, validateDaemonSetSpec(ds, template, options)...)
+	return append(errs, validateDaemonSetSpec(ctx, ds, template, options)...)
 }
 
 func validateDaemonSetSpecChange(ds, old *appsv1.DaemonSet) field.ErrorList {
@@ -69,12 +70,12 @@ func validateDaemonSetSpecChange(ds, old *appsv1.DaemonSet) field.ErrorList {
 	return append(errs, apimachineryvalidation.ValidateImmutableField(ds.Spec.Selector, old.Spec.Selector, spec.Child("selector"))...)
 }
 
-func validateDaemonSetSpec(ds *appsv1.DaemonSet, template *podtemplate.Template, options podtemplate.Options) field.ErrorList {
+func validateDaemonSetSpec(ctx context.Context, ds *appsv1.DaemonSet, template *podtemplate.Template, options podtemplate.Options) field.ErrorList {
 	spec, path := &ds.Spec, field.NewPath("spec")
 	templatePath := path.Child("template")
 
 	errs := validateDaemonSetSelector(spec, path, options)
-	errs = append(errs, template.Validate(templatePath, options)...)
+	errs = append(errs, template.Validate(ctx, templatePath, options)...)
 	// Pod template validation accepts every known policy, but a DaemonSet supports only Always.
 	if policy := spec.Template.Spec.RestartPolicy; policy != corev1.RestartPolicyAlways {
 		errs = append(errs, field.NotSupported(templatePath.Child("spec", "restartPolicy"), policy, []corev1.RestartPolicy{corev1.RestartPolicyAlways}))

@@ -172,7 +172,7 @@ func TestValidateDaemonSet(t *testing.T) {
 			t.Parallel()
 			ds := daemonSet(t, test.change)
 			before := ds.DeepCopy()
-			got := apps.ValidateDaemonSet(ds)
+			got := apps.ValidateDaemonSet(t.Context(), ds)
 			checkErrors(t, test.want, got, upstreamErrors(t, ds, nil))
 			if !reflect.DeepEqual(before, ds) {
 				t.Errorf("validation changed the object:\n%s", cmp.Diff(before, ds))
@@ -241,7 +241,7 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ds := daemonSet(t, test.change)
-			checkErrors(t, test.want, apps.ValidateDaemonSet(ds), upstreamErrors(t, ds, nil))
+			checkErrors(t, test.want, apps.ValidateDaemonSet(t.Context(), ds), upstreamErrors(t, ds, nil))
 		})
 	}
 
@@ -249,7 +249,7 @@ func TestValidateUpdateStrategy(t *testing.T) {
 		t.Parallel()
 		ds := daemonSet(t, nil)
 		ds.Spec.UpdateStrategy.RollingUpdate = nil
-		checkErrors(t, []string{"spec.updateStrategy.rollingUpdate: Required value"}, apps.ValidateDaemonSet(ds), upstreamErrors(t, ds, nil))
+		checkErrors(t, []string{"spec.updateStrategy.rollingUpdate: Required value"}, apps.ValidateDaemonSet(t.Context(), ds), upstreamErrors(t, ds, nil))
 	})
 }
 
@@ -355,7 +355,7 @@ func TestValidateDaemonSetUpdate(t *testing.T) {
 			t.Parallel()
 			ds, old := daemonSet(t, test.change), daemonSet(t, test.old)
 			before, oldBefore := ds.DeepCopy(), old.DeepCopy()
-			checkErrors(t, test.want, apps.ValidateDaemonSetUpdate(ds, old), upstreamErrors(t, ds, old))
+			checkErrors(t, test.want, apps.ValidateDaemonSetUpdate(t.Context(), ds, old), upstreamErrors(t, ds, old))
 			if !reflect.DeepEqual(before, ds) || !reflect.DeepEqual(oldBefore, old) {
 				t.Error("validation changed an object")
 			}

@@ -282,7 +282,7 @@ func TestValidate(t *testing.T) {
 			if tolerant {
 				options.AllowInvalidLabelValueInSelector, wantOptions.AllowInvalidLabelValueInSelector = true, true
 			}
-			got := formatErrors(current.Validate(path, options))
+			got := formatErrors(current.Validate(t.Context(), path, options))
 			want := formatErrors(corevalidation.ValidatePodTemplateSpec(internalOf(t, template), path, wantOptions))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s (tolerant: %t): not upstream's errors (-want +got):\n%s", name, tolerant, diff)
@@ -341,7 +341,7 @@ func TestValidateOneTemplate(t *testing.T) {
 				options.AllowInvalidLabelValueInSelector = true
 			}
 			var got []string
-			for _, err := range template.Validate(field.NewPath("t"), options) {
+			for _, err := range template.Validate(t.Context(), field.NewPath("t"), options) {
 				got = append(got, err.Error())
 			}
 			if diff := cmp.Diff(test.want, got); diff != "" {

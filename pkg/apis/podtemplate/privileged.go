@@ -13,8 +13,7 @@ import (
 // Upstream's setting is process-wide and can be set only once, so a later call with a different value fails. If
 // validation runs before the first call, privileged containers are rejected.
 //
-// A server does not need this call: its --allow-privileged applies to its own registries and admission plugins. It
-// applies to all other code too, unless the process also has a server without the flag.
+// A server does not need this call: its --allow-privileged applies through the context of [Template.Validate].
 func AllowPrivileged(allow bool) error {
 	capabilities.Setup(allow, 0)
 	if got := capabilities.Get().AllowPrivileged; got != allow {

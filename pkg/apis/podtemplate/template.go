@@ -64,13 +64,16 @@ func (t *Template) Options(old *Template) Options {
 
 // Validate validates the template at path. It wraps ValidatePodTemplateSpec in pkg/apis/core/validation of
 // k8s.io/kubernetes.
-func (t *Template) Validate(path *field.Path, options Options) field.ErrorList {
+//
+// Privileged containers are valid if ctx comes from a server with --allow-privileged. Pass the context that the server gave to your
+// strategy, handler, admission plugin, controller or OpenFunc.
+func (t *Template) Validate(ctx context.Context, path *field.Path, options Options) field.ErrorList {
 	if t.err != nil {
 		return field.ErrorList{field.InternalError(path, t.err)}
 	}
 	all := options.others
 	all.AllowInvalidLabelValueInSelector = options.AllowInvalidLabelValueInSelector
-	return privileged.FilterWithoutRequest(corevalidation.ValidatePodTemplateSpec(&t.internal, path, all))
+	return privileged.Filter(ctx, corevalidation.ValidatePodTemplateSpec(&t.internal, path, all))
 }
 
 // Warnings returns the warnings for the template at path. On create, the old template is nil. On update, some warnings apply only

@@ -24,7 +24,7 @@ func TestTemplateWithoutInternalForm(t *testing.T) {
 	if want := (&corev1.PodTemplateSpec{Spec: corev1.PodSpec{NodeName: "kept"}}); !reflect.DeepEqual(want, v1) {
 		t.Errorf("the template was changed (-want +got):\n%s", cmp.Diff(want, v1))
 	}
-	errs := view.Validate(field.NewPath("spec", "template"), view.Options(nil))
+	errs := view.Validate(t.Context(), field.NewPath("spec", "template"), view.Options(nil))
 	if len(errs) != 1 || errs[0].Error() != "spec.template: Internal error: cannot convert" {
 		t.Errorf("got %v, want one internal error that includes the conversion error", errs)
 	}

@@ -24,8 +24,8 @@ func NewDeclarativeValidation(scheme *runtime.Scheme) DeclarativeValidation {
 }
 
 // ValidateDeclaratively implements rest.DeclarativeValidationStrategy. The MaxErrors limit is applied here because errs also
-// includes metadata errors, which a strategy's own Validate method never sees. So is --allow-privileged, for every kind that
-// validates a pod template.
+// includes metadata errors, which a strategy's own Validate method never sees. So is --allow-privileged, for a strategy that
+// calls the pod validation of k8s.io/kubernetes itself.
 func (v DeclarativeValidation) ValidateDeclaratively(
 	ctx context.Context, object, old runtime.Object, errs field.ErrorList, kind operation.Type, config rest.DeclarativeValidationConfig,
 ) field.ErrorList {

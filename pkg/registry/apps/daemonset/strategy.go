@@ -49,7 +49,7 @@ func dropDisabledFields(ctx context.Context, ds *appsv1.DaemonSet, old *podtempl
 
 // Validate validates a new DaemonSet.
 func (Strategy) Validate(ctx context.Context, ds *appsv1.DaemonSet) field.ErrorList {
-	return privileged.Exempt(ctx, ds, nil, apps.ValidateDaemonSet(ds))
+	return apps.ValidateDaemonSet(ctx, ds)
 }
 
 // WarningsOnCreate returns warnings about the pod template.
@@ -102,7 +102,7 @@ func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 
 // ValidateUpdate validates an update of a DaemonSet.
 func (Strategy) ValidateUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
-	return privileged.Exempt(ctx, ds, old, apps.ValidateDaemonSetUpdate(ds, old))
+	return apps.ValidateDaemonSetUpdate(privileged.ForUpdate(ctx, ds, old), ds, old)
 }
 
 // WarningsOnUpdate returns warnings about the pod template if it changed.
