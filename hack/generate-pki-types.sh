@@ -23,11 +23,6 @@ go tool openapi-gen "$header" --output-model-name-file=zz_generated.model_name.g
 go tool client-gen "$header" --clientset-name=clientset --input-base="$module/pkg/apis" --input=pki/v1alpha1 \
   --output-dir=pkg/generated --output-pkg="$module/pkg/generated"
 
-# PKIV1alpha1Interface is released, and a new method would break its implementations. Only the concrete client gets newer kinds.
-client=pkg/generated/clientset/typed/pki/v1alpha1/pki_client.go
-grep -Ev '^[[:space:]](ACME[A-Za-z]+|CertificateIssuances|EnrollmentTokens)Getter$' "$client" >"$scratch/client"
-cp "$scratch/client" "$client"
-
 # The generators put a build constraint before the license header, which must come first.
 for file in "$types"/zz_generated.*.go; do
   { grep '^// SPDX-' "$file" && echo && grep -v '^// SPDX-' "$file"; } | cat -s >"$scratch/moved"

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
@@ -47,6 +48,12 @@ type Backend interface {
 
 	// Quota returns the database size in bytes at which etcd rejects writes, or 0 for etcd before 3.6.
 	Quota(ctx context.Context) (int64, error)
+
+	// KV returns a client that bypasses the REST storage. It is valid until the backend is closed.
+	KV() clientv3.KV
+
+	// NewWatcher returns a watcher that has its own watch stream. The caller must close it.
+	NewWatcher() (clientv3.Watcher, error)
 
 	// Ready returns a channel that is closed once etcd has served a linearizable read.
 	Ready() <-chan struct{}

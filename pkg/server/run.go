@@ -80,7 +80,7 @@ type resources struct {
 	files         io.Closer
 	dataDir       *etcd.DirLock
 	dependencies  *dependency.Set
-	backend       backend
+	backend       etcd.Backend
 	listener      net.Listener
 	crlListener   net.Listener
 	acmeListener  net.Listener

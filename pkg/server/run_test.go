@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/rest"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -48,7 +49,7 @@ func (j *journal) all() []string {
 
 // spyBackend records when its storage is destroyed and when it is closed, and can inject failures.
 type spyBackend struct {
-	backend
+	etcd.Backend
 	journal *journal
 	// address is the server's listen address. Close records whether it still accepts connections.
 	address string
@@ -59,7 +60,7 @@ type spyBackend struct {
 }
 
 func (w *spyBackend) Decorator() generic.StorageDecorator {
-	decorate := w.backend.Decorator()
+	decorate := w.Backend.Decorator()
 	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		s, destroy, err := args.Open(decorate)
 		return s, func() {
@@ -73,7 +74,7 @@ func (w *spyBackend) Err() <-chan error {
 	if w.stopped != nil {
 		return w.stopped
 	}
-	return w.backend.Err()
+	return w.Backend.Err()
 }
 
 func (w *spyBackend) Close(ctx context.Context) error {
@@ -85,7 +86,7 @@ func (w *spyBackend) Close(ctx context.Context) error {
 		w.journal.record("context already canceled")
 	}
 	w.journal.record("close etcd")
-	return errors.Join(w.closeErr, w.backend.Close(ctx))
+	return errors.Join(w.closeErr, w.Backend.Close(ctx))
 }
 
 func newServer(t testing.TB, change func(*spyBackend)) (*Server, *journal) {
@@ -96,7 +97,7 @@ func newServer(t testing.TB, change func(*spyBackend)) (*Server, *journal) {
 func newServerOf(t testing.TB, c *Config, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	j := &journal{}
-	spy := &spyBackend{backend: c.backend, journal: j, address: c.listener.Addr().String()}
+	spy := &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 	if change != nil {
 		change(spy)
 	}

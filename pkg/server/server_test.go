@@ -102,7 +102,7 @@ func TestNewCleansUpOnError(t *testing.T) {
 			c := newConfig(t, newOptions(t, dir, nil))
 			port := portOf(t, c.listener)
 			j := &journal{}
-			c.backend = &spyBackend{backend: c.backend, journal: j, address: c.listener.Addr().String()}
+			c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 			c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 			test.change(t, c)
 			s, err := New(t.Context(), c.Complete())
@@ -131,7 +131,7 @@ func TestNewDestroysStorageOnError(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	j := &journal{}
-	c.backend = &spyBackend{backend: c.backend, journal: j, address: c.listener.Addr().String()}
+	c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
 	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
 	addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	if _, err := New(t.Context(), c.Complete()); err == nil {

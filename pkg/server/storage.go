@@ -18,14 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
 	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/etcd"
-	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 )
-
-// backend is the embedded or external etcd. etcd.Backend is released, so it cannot gain the methods for direct access.
-type backend interface {
-	etcd.Backend
-	revocation.Etcd
-}
 
 func (c *Config) applyStorage() error {
 	c.tasks = append(c.tasks, c.capacity.Run)

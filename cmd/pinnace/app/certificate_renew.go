@@ -87,7 +87,7 @@ func addRenewalFlags(flags *pflag.FlagSet, renewal *enrollment.Renewal, watch *b
 		"How often --watch asks the server for a revocation or a new root, between 1s and 1h. "+
 			"After a rotation, it renews at a random time within six intervals.")
 	flags.BoolVar(&renewal.Force, "force", false, "Renew now, even if the certificate is not due.")
-	flags.Var((*commandList)(&renewal.ReloadCommands), "reload-command",
+	flags.StringArrayVar(&renewal.ReloadCommands, "reload-command", nil,
 		"Shell command to run after any file has changed, whoever changed it. Can be repeated. "+
 			"If it fails or takes over 5 minutes, it is run again the next time.")
 	durationFlag(flags, &renewal.Before, "renew-before", 0, "Renew when this much time remains or slightly earlier, instead of a third of the lifetime. "+
@@ -96,20 +96,6 @@ func addRenewalFlags(flags *pflag.FlagSet, renewal *enrollment.Renewal, watch *b
 		"Lifetime to ask for. Defaults to the one that was requested before.")
 	addApprovalFlags(flags, &renewal.Options)
 }
-
-// commandList is like pflag's stringArray, but has the type and the default that --reload-command was released with.
-type commandList []string
-
-func (l *commandList) Set(command string) error {
-	if command != "" {
-		*l = append(*l, command)
-	}
-	return nil
-}
-
-func (l *commandList) String() string { return strings.Join(*l, "; ") }
-
-func (*commandList) Type() string { return "string" }
 
 // retryIfTimeoutIsSet waits for an unavailable server only if the user has said for how long. The default timeout is
 // sized for approval.
@@ -127,6 +113,8 @@ func (c *clientCommand) completeRenewal(renewal *enrollment.Renewal) (err error)
 	if interval := renewal.CheckInterval; interval < time.Second || interval > time.Hour {
 		err = fmt.Errorf("--check-interval must be between 1s and 1h, not %s", formatDuration(interval))
 	}
+	// A script can pass a variable that is not set.
+	renewal.ReloadCommands = slices.DeleteFunc(renewal.ReloadCommands, func(command string) bool { return command == "" })
 	var reloading sync.Mutex
 	renewal.Reload = func(command string) error {
 		reloading.Lock()

@@ -14,13 +14,7 @@ import (
 )
 
 // Interface is the typed client.
-type Interface interface {
-	typed.PKIV1alpha1Interface
-	typed.CertificateIssuancesGetter
-	typed.EnrollmentTokensGetter
-	typed.ACMECredentialsGetter
-	typed.ACMEAccountsGetter
-}
+type Interface = typed.PKIV1alpha1Interface
 
 // New returns a client without a rate limit. group is the name under which the server serves pki.pinnace.dev.
 func New(config *rest.Config, group string) (Interface, error) {

@@ -10,7 +10,7 @@ import (
 
 // +genclient
 // +genclient:nonNamespaced
-// +genclient:skipVerbs=deleteCollection
+// +genclient:skipVerbs=deleteCollection,updateStatus,applyStatus
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
 // ACMEAccount is the account of an ACME client. Only the server and the group system:masters can create one or change its

@@ -7,7 +7,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // +genclient
 // +genclient:nonNamespaced
-// +genclient:skipVerbs=deleteCollection
+// +genclient:skipVerbs=deleteCollection,updateStatus,applyStatus
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
 // ACMECredential lets an ACME client create an account, which gets certificates for certain names without a challenge.

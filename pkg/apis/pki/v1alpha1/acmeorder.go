@@ -7,7 +7,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // +genclient
 // +genclient:nonNamespaced
-// +genclient:skipVerbs=deleteCollection
+// +genclient:skipVerbs=deleteCollection,updateStatus,applyStatus
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
 // ACMEOrder is an account's request for one certificate. It grants nothing, because the server compares its names with the

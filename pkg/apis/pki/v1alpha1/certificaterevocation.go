@@ -7,7 +7,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // +genclient
 // +genclient:nonNamespaced
-// +genclient:onlyVerbs=create,get,list,watch,delete
+// +genclient:skipVerbs=deleteCollection,updateStatus,applyStatus
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
 // CertificateRevocation revokes a certificate. Its spec and status are immutable, and it cannot be deleted until the

@@ -10,7 +10,7 @@ import (
 
 // +genclient
 // +genclient:nonNamespaced
-// +genclient:skipVerbs=deleteCollection
+// +genclient:skipVerbs=deleteCollection,updateStatus,applyStatus
 // +k8s:deepcopy-gen:interfaces=k8s.io/apimachinery/pkg/runtime.Object
 
 // EnrollmentToken lets a machine without credentials get one certificate from a standalone server. The machine presents the

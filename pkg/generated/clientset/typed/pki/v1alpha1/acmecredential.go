@@ -26,8 +26,6 @@ type ACMECredentialsGetter interface {
 type ACMECredentialInterface interface {
 	Create(ctx context.Context, aCMECredential *pkiv1alpha1.ACMECredential, opts v1.CreateOptions) (*pkiv1alpha1.ACMECredential, error)
 	Update(ctx context.Context, aCMECredential *pkiv1alpha1.ACMECredential, opts v1.UpdateOptions) (*pkiv1alpha1.ACMECredential, error)
-	// Add a +genclient:noStatus comment above the type to avoid generating UpdateStatus().
-	UpdateStatus(ctx context.Context, aCMECredential *pkiv1alpha1.ACMECredential, opts v1.UpdateOptions) (*pkiv1alpha1.ACMECredential, error)
 	Delete(ctx context.Context, name string, opts v1.DeleteOptions) error
 	Get(ctx context.Context, name string, opts v1.GetOptions) (*pkiv1alpha1.ACMECredential, error)
 	List(ctx context.Context, opts v1.ListOptions) (*pkiv1alpha1.ACMECredentialList, error)

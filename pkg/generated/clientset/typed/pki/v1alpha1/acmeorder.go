@@ -26,8 +26,6 @@ type ACMEOrdersGetter interface {
 type ACMEOrderInterface interface {
 	Create(ctx context.Context, aCMEOrder *pkiv1alpha1.ACMEOrder, opts v1.CreateOptions) (*pkiv1alpha1.ACMEOrder, error)
 	Update(ctx context.Context, aCMEOrder *pkiv1alpha1.ACMEOrder, opts v1.UpdateOptions) (*pkiv1alpha1.ACMEOrder, error)
-	// Add a +genclient:noStatus comment above the type to avoid generating UpdateStatus().
-	UpdateStatus(ctx context.Context, aCMEOrder *pkiv1alpha1.ACMEOrder, opts v1.UpdateOptions) (*pkiv1alpha1.ACMEOrder, error)
 	Delete(ctx context.Context, name string, opts v1.DeleteOptions) error
 	Get(ctx context.Context, name string, opts v1.GetOptions) (*pkiv1alpha1.ACMEOrder, error)
 	List(ctx context.Context, opts v1.ListOptions) (*pkiv1alpha1.ACMEOrderList, error)

@@ -11,6 +11,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	scheme "github.com/pinnace-io/pinnace/pkg/generated/clientset/scheme"
 	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	types "k8s.io/apimachinery/pkg/types"
 	watch "k8s.io/apimachinery/pkg/watch"
 	gentype "k8s.io/client-go/gentype"
 )
@@ -24,10 +25,12 @@ type CertificateRevocationsGetter interface {
 // CertificateRevocationInterface has methods to work with CertificateRevocation resources.
 type CertificateRevocationInterface interface {
 	Create(ctx context.Context, certificateRevocation *pkiv1alpha1.CertificateRevocation, opts v1.CreateOptions) (*pkiv1alpha1.CertificateRevocation, error)
+	Update(ctx context.Context, certificateRevocation *pkiv1alpha1.CertificateRevocation, opts v1.UpdateOptions) (*pkiv1alpha1.CertificateRevocation, error)
 	Delete(ctx context.Context, name string, opts v1.DeleteOptions) error
 	Get(ctx context.Context, name string, opts v1.GetOptions) (*pkiv1alpha1.CertificateRevocation, error)
 	List(ctx context.Context, opts v1.ListOptions) (*pkiv1alpha1.CertificateRevocationList, error)
 	Watch(ctx context.Context, opts v1.ListOptions) (watch.Interface, error)
+	Patch(ctx context.Context, name string, pt types.PatchType, data []byte, opts v1.PatchOptions, subresources ...string) (result *pkiv1alpha1.CertificateRevocation, err error)
 	CertificateRevocationExpansion
 }
 

@@ -26,8 +26,6 @@ type EnrollmentTokensGetter interface {
 type EnrollmentTokenInterface interface {
 	Create(ctx context.Context, enrollmentToken *pkiv1alpha1.EnrollmentToken, opts v1.CreateOptions) (*pkiv1alpha1.EnrollmentToken, error)
 	Update(ctx context.Context, enrollmentToken *pkiv1alpha1.EnrollmentToken, opts v1.UpdateOptions) (*pkiv1alpha1.EnrollmentToken, error)
-	// Add a +genclient:noStatus comment above the type to avoid generating UpdateStatus().
-	UpdateStatus(ctx context.Context, enrollmentToken *pkiv1alpha1.EnrollmentToken, opts v1.UpdateOptions) (*pkiv1alpha1.EnrollmentToken, error)
 	Delete(ctx context.Context, name string, opts v1.DeleteOptions) error
 	Get(ctx context.Context, name string, opts v1.GetOptions) (*pkiv1alpha1.EnrollmentToken, error)
 	List(ctx context.Context, opts v1.ListOptions) (*pkiv1alpha1.EnrollmentTokenList, error)

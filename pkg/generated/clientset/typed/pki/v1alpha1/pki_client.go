@@ -15,8 +15,13 @@ import (
 
 type PKIV1alpha1Interface interface {
 	RESTClient() rest.Interface
+	ACMEAccountsGetter
+	ACMECredentialsGetter
+	ACMEOrdersGetter
 	CertificateAuthoritiesGetter
+	CertificateIssuancesGetter
 	CertificateRevocationsGetter
+	EnrollmentTokensGetter
 	IssuedCertificatesGetter
 }
 
