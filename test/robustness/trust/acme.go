@@ -63,11 +63,8 @@ func (a *account) read(r *run, p *replica) error {
 	return err
 }
 
-// newAccount returns nil for a release without ACME. The observer creates the credential, because steps revoke logins.
+// newAccount lets the observer create the credential, because steps revoke logins.
 func (r *run) newAccount() (*account, error) {
-	if !r.servesACME {
-		return nil, nil
-	}
 	p := r.anyReplica()
 	return r.newAccountOf(p, p.observer)
 }
@@ -114,7 +111,7 @@ func (r *run) withdraw(a *account) error {
 func orderWithACME(r *run) error {
 	kept, keptErr := r.newAccount()
 	withdrawn, err := r.newAccount()
-	if err := errors.Join(keptErr, err); err != nil || kept == nil {
+	if err := errors.Join(keptErr, err); err != nil {
 		return err
 	}
 	r.do("back up")

@@ -54,26 +54,20 @@ func retire(r *run) error {
 	if _, err := r.request(r.must, ca); err != nil {
 		return err
 	}
-	if r.enrolls {
-		if _, err := r.enrolled(ca, true); err != nil {
-			return err
-		}
+	if _, err := r.enrolled(ca, true); err != nil {
+		return err
 	}
 	if err := r.rotate(ca); err != nil {
 		return err
 	}
 	p := r.anyReplica()
 	retiring := r.keysIn(p, ca, pkiv1alpha1.KeyRetiring)
-	args := []string{"ca", "retire", ca.name}
-	if r.helpMentions("--force", "ca", "retire") {
-		// The enrolled machine has not renewed, so it would be cut off.
-		if r.try(p, args...) == nil || !slices.Equal(retiring, r.keysIn(p, ca, pkiv1alpha1.KeyRetiring)) {
-			r.markRetired(p, retiring)
-			return errors.New(`"ca retire" has cut off a machine without --force`)
-		}
-		args = append(args, "--force")
+	// The enrolled machine has not renewed, so it would be cut off.
+	if r.try(p, "ca", "retire", ca.name) == nil || !slices.Equal(retiring, r.keysIn(p, ca, pkiv1alpha1.KeyRetiring)) {
+		r.markRetired(p, retiring)
+		return errors.New(`"ca retire" has cut off a machine without --force`)
 	}
-	if err := r.must(p, args...); err != nil {
+	if err := r.must(p, "ca", "retire", ca.name, "--force"); err != nil {
 		return err
 	}
 	r.markRetired(p, retiring)
@@ -113,18 +107,8 @@ func (r *run) replace(argument string, cas ...authority) (output string, err err
 		return "", err
 	}
 	p := r.anyReplica()
-	commands := [][]string{{"ca", "replace", argument}}
-	if !r.helpMentions("  replace ", "ca") {
-		// Older releases have no "ca replace". Their documentation says to rotate and then retire each CA.
-		commands = nil
-		for _, ca := range cas {
-			commands = append(commands, []string{"ca", "rotate", ca.name, "--publish-for=0s"}, []string{"ca", "retire", ca.name})
-		}
-	}
-	for _, args := range commands {
-		if err := r.retry(func() error { output, err = r.output(p, args...); return err }); err != nil {
-			return "", err
-		}
+	if err := r.retry(func() error { output, err = r.output(p, "ca", "replace", argument); return err }); err != nil {
+		return "", err
 	}
 	r.markRetired(p, keys)
 	for _, a := range r.accounts {
@@ -200,11 +184,7 @@ func (r *run) removeCA(name string) {
 
 // writeSigners writes a signers configuration with the model's CAs, and any additional CA and signer in YAML.
 func (r *run) writeSigners(extra, extraSigner string) {
-	var renewing string
-	if r.enrolls {
-		renewing = fmt.Sprintf("{authority: %s, signerName: %s, selfRenewal: true}", servingCA().name, renewingSigner)
-		renewing += ", " + extraSigner
-	}
+	renewing := fmt.Sprintf("{authority: %s, signerName: %s, selfRenewal: true}, %s", servingCA().name, renewingSigner, extraSigner)
 	r.write(signersFile, fmt.Appendf(nil, `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration

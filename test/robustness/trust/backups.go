@@ -28,7 +28,7 @@ import (
 // backUp backs up every replica. The first backup, which every run restores, has two tokens and a self-renewing certificate. They are
 // then used, deleted and revoked.
 func backUp(r *run) error {
-	if !r.enrolls || len(r.backups) > 0 {
+	if len(r.backups) > 0 {
 		return r.backUp()
 	}
 	deleted, tokenErr := r.newToken()
@@ -80,9 +80,6 @@ func restoreAndRotate(r *run) error {
 // restoreOldest restores the first backup. A certificate that is newer must still renew itself.
 func restoreOldest(r *run) error {
 	p := r.anyReplica()
-	if !r.enrolls {
-		return r.restore(p, r.backups[p][0])
-	}
 	c, err := r.selfRenewing()
 	if err := errors.Join(err, r.restore(p, r.backups[p][0])); err != nil {
 		return err

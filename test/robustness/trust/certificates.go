@@ -179,7 +179,7 @@ func (r *run) request(pinnace runner, ca authority, flags ...string) (*certifica
 
 // anyPath returns the flags that make a command use either a CSR or a CertificateIssuance.
 func (r *run) anyPath() []string {
-	if r.enrolls && pick(r, false, true) {
+	if pick(r, false, true) {
 		return []string{"--via-csr"}
 	}
 	return nil

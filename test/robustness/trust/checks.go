@@ -287,8 +287,7 @@ func checkEnrollment(r *run, v *view) {
 	}
 }
 
-// checkRecords checks the state of each IssuedCertificate. Those of CSRs may be missing, because a restore by an older release
-// removes them.
+// checkRecords checks the state of each IssuedCertificate. Those in r.recorded must exist.
 func checkRecords(r *run, v *view) {
 	for serial, name := range r.recorded {
 		if _, found := v.records[serial]; !found {

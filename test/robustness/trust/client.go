@@ -232,12 +232,6 @@ func (r *run) pinnace(ctx context.Context, p *replica, args ...string) *exec.Cmd
 	return command
 }
 
-// helpMentions reports whether a command's help has a text. The test uses it to support older releases.
-func (r *run) helpMentions(text string, command ...string) bool {
-	help, _ := r.command(r.t.Context(), r.Cluster.Binary, append(command, "--help")...).Output()
-	return bytes.Contains(help, []byte(text))
-}
-
 // must runs a pinnace command until it succeeds.
 func (r *run) must(p *replica, args ...string) error {
 	return r.retry(func() error { return r.try(p, args...) })

@@ -79,9 +79,6 @@ func killWhileIssuing(r *run) error {
 // prepareOrders returns two orders that succeed now. The function void makes both invalid: it uses the token of the first, and revokes
 // the certificate of the second.
 func (r *run) prepareOrders() (orders []order, void func() error, err error) {
-	if !r.enrolls {
-		return nil, func() error { return nil }, nil
-	}
 	t, tokenErr := r.newToken()
 	c, certificateErr := r.selfRenewing()
 	if err := errors.Join(tokenErr, certificateErr); err != nil {
@@ -115,11 +112,8 @@ func pause(r *run) error {
 	return err
 }
 
-// renewedLogin returns a login certificate that is the result of two self-renewals, if the release supports that.
+// renewedLogin returns a login certificate that is the result of two self-renewals.
 func (r *run) renewedLogin() (*certificate, error) {
-	if !r.enrolls {
-		return r.anyValid(loginCA())
-	}
 	c, err := r.enrolled(loginCA(), true)
 	for i := 0; i < 2 && err == nil; i++ {
 		c, err = r.obtain(c.renewal())

@@ -64,9 +64,6 @@ func checkNobodyLockedOut(r *run, v *view) {
 
 // revokeCreator revokes another login of a user than the one that has created a credential and a token.
 func revokeCreator(r *run) error {
-	if !r.servesACME {
-		return nil
-	}
 	o, p := r.newOrder(loginCA()), r.anyReplica()
 	first, firstErr := r.obtain(o)
 	second, secondErr := r.obtain(o)
@@ -92,9 +89,6 @@ func revokeCreator(r *run) error {
 // outlastRotation lets time pass: a machine is off while its CA gets a new key, and while its certificate and the previous
 // key expire. It must then renew itself in its grace period.
 func outlastRotation(r *run) error {
-	if r.device == nil { // the release cannot import
-		return nil
-	}
 	// The step waits for the expiry, so only a slow machine gets a longer lifetime.
 	for remaining := 12 * time.Second; ; remaining *= 2 {
 		err := outlastKey(r, remaining)

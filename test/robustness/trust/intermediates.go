@@ -42,9 +42,6 @@ func (s subordinate) remove() {
 
 // rotateIntermediate moves a CA from one key in a device to another while a replica is killed, and then unplugs the device.
 func rotateIntermediate(r *run) error {
-	if r.device == nil {
-		return nil
-	}
 	s := r.newSubordinate()
 	defer s.remove()
 	name := s.ca.name

@@ -16,9 +16,6 @@ import (
 
 // loseDatabase starts each replica on an empty database, and then on its own again. The model stays unchanged.
 func loseDatabase(r *run) error {
-	if !r.helpMentions("  accept-loss ") {
-		return nil
-	}
 	c, err := r.anyValid(loginCA())
 	if err != nil {
 		return err
@@ -41,9 +38,6 @@ func loseDatabase(r *run) error {
 
 // loseKeys starts a replica without the keys of its CAs, and then with them again. The model stays unchanged.
 func loseKeys(r *run) error {
-	if !r.helpMentions("  accept-loss ") {
-		return nil
-	}
 	lost := []string{loginCA().dir()}
 	if r.cluster.Etcd == nil { // otherwise etcd has a copy
 		lost = append(lost, servingCA().dir())

@@ -49,9 +49,6 @@ func (r *run) barredAccount() (*account, error) {
 
 // removeRole resumes in bulk while a creator lacks a role, and then takes that credential over.
 func removeRole(r *run) error {
-	if !r.servesACME {
-		return nil
-	}
 	a, err := r.barredAccount()
 	if err != nil {
 		return err
@@ -79,9 +76,6 @@ func (r *run) takeOver(a *account) error {
 // restoreTwice restores two backups on a new host, in the given order. Access changes between the backups, and a
 // machine renews at the old host after the restores. Once the new host is resumed, the model must hold unchanged.
 func restoreTwice(r *run, first, second int) error {
-	if !r.servesACME {
-		return nil
-	}
 	p := r.replicas[0]
 	barred, barredErr := r.barredAccount()
 	deleted, deletedErr := r.newAccount()

@@ -57,12 +57,9 @@ type run struct {
 	names    int
 	// inspected counts the results of orders. It is separate from names, which also determines lifetimes.
 	inspected int
-	// enrolls is false for a release without CertificateIssuances, enrollment tokens and self-renewal.
-	enrolls    bool
-	servesACME bool
 	// finished is set after the last step.
 	finished bool
-	// device is nil for a release without external keys.
+	// device holds the external keys.
 	device *offlineroot.Device
 	// trace has the steps and commands so far.
 	trace    []string
@@ -119,27 +116,17 @@ func (r *run) start() {
 	var err error
 	r.Cluster.Binary, err = filepath.Abs(r.Cluster.Binary)
 	r.check(err)
-	r.enrolls = r.helpMentions("  enroll ", "certificate")
 	r.writeSigners("", "")
+	r.device = new(offlineroot.NewDevice(r.t, "first", "second"))
 	config := r.Cluster
-	config.QuotaBytes = quotaBytes
+	config.QuotaBytes, config.ACMEURL = quotaBytes, acmeURL
 	config.Flags = []string{
 		"--signers-config=" + filepath.Join(r.dir, signersFile),
 		"--token-auth-file=" + r.write("tokens.csv", fmt.Appendf(nil, "%s,observer,1,system:masters\n%s,editor,2\n", r.tokens.observer, r.tokens.editor)),
 		"--audit-log-path=" + filepath.Join(config.LogDir, auditFile),
-	}
-	for _, flag := range []string{"--enable-custom-resources", "--enable-bootstrap-token-auth"} {
-		if r.helpMentions(flag, "standalone", "--help-all") {
-			config.Flags = append(config.Flags, flag)
-		}
-	}
-	r.servesACME = r.helpMentions("--acme-url", "standalone", "--help-all")
-	if r.servesACME {
-		config.ACMEURL = acmeURL
-	}
-	if r.helpMentions("--key-program-dir", "standalone", "--help-all") {
-		r.device = new(offlineroot.NewDevice(r.t, "first", "second"))
-		config.Flags = append(config.Flags, "--key-program-dir="+r.device.Dir)
+		"--key-program-dir=" + r.device.Dir,
+		"--enable-custom-resources",
+		"--enable-bootstrap-token-auth",
 	}
 	r.cluster = r.Start(r.t, config)
 	for i, server := range r.cluster.Servers {
