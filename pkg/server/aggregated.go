@@ -145,12 +145,8 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	}
 	namespace, service := m.options.Cluster.ServiceName()
 	name := service + "." + namespace
-	var apiServices, optional []string
+	var apiServices []string
 	for _, group := range m.Served {
-		// Tolerate a forbidden read of the PKI APIService, because the RBAC manifests of earlier releases do not allow that read.
-		if group.Name == pkiv1alpha1.GroupName {
-			optional = append(optional, apiServiceName(group.As))
-		}
 		for _, gv := range group.GroupVersions() {
 			apiServices = append(apiServices, apiServiceName(gv))
 		}
@@ -162,7 +158,6 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 		Name:         m.options.Cluster.ServingSecret,
 		Service:      service,
 		APIServices:  apiServices,
-		Optional:     optional,
 		ServingNames: append([]string{name, name + ".svc", name + ".svc.cluster.local"}, m.options.ServingNames...),
 		Clock:        m.clusterClock,
 	})

@@ -153,8 +153,6 @@ func suspendedCredentials(ctx context.Context, pki pkiclient.Interface) ([]pkiv1
 	list, err := pki.ACMECredentials().List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return nil, err
-	} else if len(list.Items) > 0 && list.Items[0].Status.Grant.State == "" {
-		return nil, errors.New("the server does not report the state of credentials: finish its upgrade, and try again")
 	}
 	return slices.DeleteFunc(list.Items, func(credential pkiv1alpha1.ACMECredential) bool {
 		return credential.Status.Grant.State != pkiv1alpha1.GrantSuspended

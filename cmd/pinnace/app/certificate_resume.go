@@ -6,13 +6,11 @@ package app
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
@@ -80,9 +78,7 @@ func (r *resumeResult) liftRestore(ctx context.Context, c *clientCommand, pki pk
 func (r *resumeResult) endHold(ctx context.Context, c *clientCommand, client *caclient.Client, pki pkiclient.Interface) (held bool, _ error) {
 	before, reportErr := client.Grants(ctx)
 	var code int
-	if err := pki.RESTClient().Delete().AbsPath(rollback.HoldPath).Do(ctx).StatusCode(&code).Error(); apierrors.IsNotFound(err) {
-		return false, errors.New("this server never puts self-renewal on hold: it is an older version")
-	} else if err != nil {
+	if err := pki.RESTClient().Delete().AbsPath(rollback.HoldPath).Do(ctx).StatusCode(&code).Error(); err != nil {
 		return false, err
 	}
 	held = code == http.StatusOK

@@ -127,8 +127,7 @@ func (h *helperPod) checkRunning(ctx context.Context) error {
 		case state.Running != nil:
 			return nil
 		case state.Terminated != nil:
-			return permanentError{fmt.Errorf("the temporary pod has exited; if its image predates backups of a cluster, upgrade first: %s",
-				strings.TrimSpace(state.Terminated.Message))}
+			return permanentError{fmt.Errorf("the temporary pod has exited: %s", strings.TrimSpace(state.Terminated.Message))}
 		case state.Waiting != nil:
 			return errors.New(strings.TrimSpace(state.Waiting.Reason + " " + state.Waiting.Message))
 		}

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,8 +49,6 @@ func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.API
 			c.unregistered = true
 		case apierrors.IsNotFound(err):
 			c.reportAPIService(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
-		case apierrors.IsForbidden(err) && slices.Contains(c.config.Optional, name):
-			c.report(ctx, "APIService "+name, fmt.Errorf("clients cannot reach this API group: apply this release's manifests: %w", err))
 		case err != nil:
 			c.reportAPIService(ctx, name, err)
 			out = append(out, apiregistrationv1.APIService{ObjectMeta: metav1.ObjectMeta{Name: name}})

@@ -56,7 +56,6 @@ func TestOnKubeAPIServer(t *testing.T) {
 		"later":       testAPIServiceLater,
 		"conflicts":   testWriteConflicts,
 		"permissions": testPermissions,
-		"optional":    testOptional,
 		"concurrent":  testConcurrentStartup,
 		"two secrets": testTwoSecrets,
 		"wrong clock": testWrongClock,

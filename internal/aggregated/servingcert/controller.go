@@ -66,9 +66,6 @@ type Config struct {
 	// APIServices lists the APIServices in which to set the caBundle. An APIService is skipped unless it refers to Service. If an
 	// APIService does not exist yet, its caBundle is set once it is created.
 	APIServices []string
-	// Optional lists the APIServices that this server may lack permission to read, because the installed RBAC rules may be from
-	// an earlier release. If the read is forbidden, the APIService is treated as absent and does not block a CA rotation.
-	Optional []string
 
 	// Clock is used for certificate validity and for the resync timer. It defaults to the real clock.
 	Clock clock.Clock

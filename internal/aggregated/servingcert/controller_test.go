@@ -314,23 +314,6 @@ func testPermissions(t *testing.T, i *installation) {
 	})
 }
 
-// testOptional checks that the caBundle is injected when an optional APIService, and the permission to update it, are added while
-// the server runs. This happens when the image is upgraded before the manifests.
-func testOptional(t *testing.T, i *installation) {
-	i.allowSecret(t)
-	i.config.Optional = i.config.APIServices
-	replica := i.start(t)
-	if awaited := replica.getAPIServices(t.Context()); len(awaited) > 0 {
-		t.Errorf("a CA rotation would wait for the APIServices %v, want none", awaited)
-	}
-	i.allowAPIServices(t)
-	i.register(t, 443)
-	require.Until(t, "the caBundle to be injected", func() bool {
-		require.NoError(t, replica.reconcile(t.Context()))
-		return i.caBundle(t) == string(i.stored(t).Bundle())
-	})
-}
-
 func testUnreachable(t *testing.T, i *installation) {
 	i.allowSecret(t)
 	i.allowAPIServices(t)

@@ -126,7 +126,7 @@ func (c *Client) BootstrapTokens(ctx context.Context) (tokens []BootstrapToken, 
 	} else if err != nil {
 		return nil, fmt.Errorf("listing bootstrap tokens: %w", err)
 	}
-	report, _ := c.Grants(ctx) // an older server has none
+	report, _ := c.Grants(ctx) // listing tokens does not need the permission to read their state
 	states := map[string]pkiv1alpha1.GrantStatus{}
 	for _, grant := range report.Grants {
 		if grant.Kind == string(grantstate.BootstrapToken) {

@@ -25,7 +25,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-// ErrNoCheck means that the server is of an earlier release, or that a proxy does not pass the check on.
+// ErrNoCheck means that a proxy does not pass the check on.
 var ErrNoCheck = errors.New("the server does not respond to renewal checks")
 
 // Checker asks a standalone server whether anything has changed for one certificate.

@@ -173,7 +173,7 @@ func (c *Client) PKI() (pkiclient.Interface, error) {
 			groupNames(c.groups, " or "), strings.Join(c.pkiGroups, " and "))
 	}
 	if len(candidates) == 0 {
-		return nil, fmt.Errorf("%s has no certificate records or CAs for %s: that group is not served by Pinnace, or by an older version",
+		return nil, fmt.Errorf("%s has no certificate records or CAs for %s: that group is not served by Pinnace",
 			c.Config.Host, groupNames(c.groups, " or "))
 	}
 	group, err := onlyGroup(candidates, "several Pinnace installations serve CSRs")

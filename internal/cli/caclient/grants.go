@@ -73,10 +73,7 @@ func LiftCause(
 	if err != nil {
 		return credential.Status.Grant, err
 	}
-	if lifted.Annotations[grantstate.LiftAnnotation] != "" { // an earlier release stores it
-		err = fmt.Errorf("the server can resume credential %s only by name: finish its upgrade, and try again", lifted.Name)
-	}
-	return lifted.Status.Grant, err
+	return lifted.Status.Grant, nil
 }
 
 // patchCredential returns the credential with its state, which the response to a patch lacks.
@@ -84,11 +81,7 @@ func patchCredential(ctx context.Context, pki pkiclient.Interface, name string, 
 	if _, err := pki.ACMECredentials().Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 		return nil, err
 	}
-	patched, err := pki.ACMECredentials().Get(ctx, name, metav1.GetOptions{})
-	if err == nil && patched.Status.Grant.State == "" {
-		return nil, fmt.Errorf("the server does not report the state of credential %s: finish its upgrade, and try again", name)
-	}
-	return patched, err
+	return pki.ACMECredentials().Get(ctx, name, metav1.GetOptions{})
 }
 
 // Username returns the name under which the server knows the user.

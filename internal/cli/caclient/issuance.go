@@ -35,7 +35,7 @@ func (g *Group) Issue(ctx context.Context, issuance *pkiv1alpha1.CertificateIssu
 }
 
 // IsDeclined reports whether the server has responded to Issue with an error other than the signer's refusal. A CSR may then still
-// succeed: it can wait for approval, an external signer or another replica, and it works with older servers and older roles.
+// succeed: it can wait for approval, an external signer or another replica, and it needs no permission for CertificateIssuances.
 func IsDeclined(err error) bool {
 	_, responded := errors.AsType[*apierrors.StatusError](err)
 	return responded

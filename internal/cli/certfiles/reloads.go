@@ -81,7 +81,6 @@ func (s Set) writeReloadRecord(record reloadRecord) error {
 	if err != nil {
 		return err
 	}
-	_ = os.Remove(s.hidden(".reload")) // the marker of a pending reload that earlier releases wrote
 	return writeLike(s.hidden(".reloaded"), content, s.Certificate(), certificateMode)
 }
 

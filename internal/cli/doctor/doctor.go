@@ -7,12 +7,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // Status is the result of a check.
@@ -127,6 +131,14 @@ func checks() []check {
 	}
 }
 
+// standaloneChecks returns none for a custom server without the built-in APIs, which has neither CAs nor grants.
+func standaloneChecks(server *Server) []check {
+	if !slices.ContainsFunc(server.groups(), func(g registry.Group) bool { return g.Name == pkiv1alpha1.GroupName }) {
+		return nil
+	}
+	return []check{{"authorities", standaloneAuthorities}, {"grants", standaloneGrants}}
+}
+
 // Examine runs all checks in order. If kube-apiserver is unreachable, the report has only that finding.
 func Examine(ctx context.Context, clients Clients, config Config) Report {
 	insp := &inspection{Clients: clients, Config: config}
@@ -139,7 +151,7 @@ func Examine(ctx context.Context, clients Clients, config Config) Report {
 	}
 	remaining := checks()
 	if insp.standalone {
-		remaining = []check{{"authorities", standaloneAuthorities}, {"grants", standaloneGrants}}
+		remaining = standaloneChecks(config.Server)
 	}
 	for _, c := range remaining {
 		out = append(out, c.do(ctx, insp)...)

@@ -173,9 +173,10 @@ func TestExamine(t *testing.T) {
 				"/apis/pki.pinnace.dev/v1alpha1/certificateauthorities": json.RawMessage(`{"items": [{"metadata": {"name": "healthy"}},
 					{"metadata": {"name": "aging"}, "status": {"message": "expires", "keys": [{"phase": "Active", "notAfter": "2999-01-01T00:00:00Z"}]}},
 					{"metadata": {"name": "old"}, "status": {"message": "expired", "keys": [{"phase": "Active", "notAfter": "2001-01-01T00:00:00Z"}]}}]}`),
+				"/pki/grants": struct{}{},
 			}),
 			want: []string{`^skipped +cluster +this is a standalone Pinnace \(v1\.37\.2\+pinnace-v0\.3\.1\), so only its CAs .* → .*\n` +
-				`warning +authorities +CA aging: expires\nproblem +authorities +CA old: expired\n$`},
+				`warning +authorities +CA aging: expires\nproblem +authorities +CA old: expired\nok +grants +no grant is suspended\n$`},
 		},
 		"a test server as the host": {
 			cluster: newFakeCluster([]any{availableAPIService("apps.pinnace.dev")},

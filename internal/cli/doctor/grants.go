@@ -33,11 +33,7 @@ func grants(ctx context.Context, insp *inspection) ([]Finding, error) {
 // standaloneGrants also reports tokens, and the hold on self-renewal.
 func standaloneGrants(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var report grantstate.Report
-	_, err := insp.read(ctx, grantstate.ReportPath, &report)
-	if apierrors.IsNotFound(err) { // an older server has no report
-		return nil, nil
-	}
-	if err != nil {
+	if _, err := insp.read(ctx, grantstate.ReportPath, &report); err != nil {
 		return nil, err
 	}
 	if out := grantFindings(report); len(out) > 0 {

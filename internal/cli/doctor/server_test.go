@@ -55,3 +55,12 @@ func TestCustomServer(t *testing.T) {
 		}
 	}
 }
+
+func TestStandaloneServerWithoutCAs(t *testing.T) {
+	t.Parallel()
+	s := newFakeCluster(nil, map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.9.0.fleet-v1.0.0"}})
+	s.server = &doctor.Server{Name: "fleet", Groups: []registry.Group{{Group: resource.Group{Name: "fleet.example.com", Version: "v1"}}}}
+	if report := s.report(t); !strings.Contains(report, "this is a standalone fleet") || strings.Contains(report, "check failed") {
+		t.Errorf("want only the note on standalone mode:\n%s", report)
+	}
+}

@@ -80,7 +80,7 @@ type model struct {
 	random     *rand.Rand
 	kubeconfig string
 	watcher    *process
-	// hasCheck is false for a server of an earlier release.
+	// hasCheck is false behind a proxy that does not pass the check on.
 	hasCheck      bool
 	checkInterval time.Duration
 
