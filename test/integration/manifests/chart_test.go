@@ -33,16 +33,11 @@ const (
 // helmTemplate renders the chart, by default in pinnace-system. It skips the test if helm is not installed.
 func helmTemplate(t *testing.T, args ...string) ([]byte, error) {
 	t.Helper()
-	return helmTemplateOf(t, chart, args...)
-}
-
-func helmTemplateOf(t *testing.T, dir string, args ...string) ([]byte, error) {
-	t.Helper()
 	helm, err := exec.LookPath("helm")
 	if err != nil {
 		t.Skip(err)
 	}
-	command := exec.CommandContext(t.Context(), helm, "template", "pinnace", dir, "--kube-version=1.33.0", "--namespace=pinnace-system")
+	command := exec.CommandContext(t.Context(), helm, "template", "pinnace", chart, "--kube-version=1.33.0", "--namespace=pinnace-system")
 	command.Args = append(command.Args, args...)
 	var stderr bytes.Buffer
 	command.Stderr = &stderr

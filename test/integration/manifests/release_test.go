@@ -153,12 +153,15 @@ func TestReleases(t *testing.T) {
 		c.run(t, "helm rollback"+release+"--wait")
 		c.placed(t, "rollback", "pinnace", 1)
 	})
-	for name, earlier := range map[string]string{"last": releasedChart, "older": olderChart} {
+	for name, earlier := range map[string]struct{ chart, keepValues string }{
+		"last":  {releasedChart, "--reuse-values"},
+		"older": {olderChart, "--reset-then-reuse-values"},
+	} {
 		for _, mode := range []string{"standalone", "renamed"} {
 			t.Run("from the "+name+" release in "+mode+" mode", func(t *testing.T) {
 				release := " pinnace -n=" + name + "-" + mode + " "
-				c.run(t, "helm install"+release+earlier+" --create-namespace --set=mode="+mode)
-				c.expectPodSigner(t, name+"-"+mode, "upgrade pinnace "+chart+" --reuse-values --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c", false)
+				c.run(t, "helm install"+release+earlier.chart+" --create-namespace --set=mode="+mode)
+				c.expectPodSigner(t, name+"-"+mode, "upgrade pinnace "+chart+" "+earlier.keepValues+" --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c", false)
 				c.run(t, "helm rollback"+release)
 				c.run(t, "helm uninstall"+release)
 			})
@@ -191,7 +194,7 @@ func TestReleases(t *testing.T) {
 	})
 	t.Run("downgrade", func(t *testing.T) {
 		c.run(t, "helm install pinnace -n=downgrade --create-namespace "+chart)
-		c.run(t, "helm upgrade pinnace -n=downgrade --set=etcd.generateCertificates=false "+olderChart)
+		c.run(t, "helm upgrade pinnace -n=downgrade --set=etcd.generateCertificates=false "+releasedChart)
 		c.run(t, "kubectl get secrets -n=downgrade pinnace-etcd-server pinnace-etcd-client")
 	})
 	t.Run("a second rendering", func(t *testing.T) {

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{/* The container's ports. The defaults repeat values.yaml, because "helm upgrade --reuse-values" does not supply new values. */}}
+{{/* The container's ports. The defaults repeat values.yaml, because Helm removes a value that is null. */}}
 {{- define "pinnace.securePort" }}{{ .Values.securePort | default 7443 | int }}{{ end }}
 {{- define "pinnace.crlPort" }}{{ (.Values.crl).containerPort | default 8080 | int }}{{ end }}
 {{- define "pinnace.acmePort" }}{{ (.Values.acme).containerPort | default 8443 | int }}{{ end }}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{/* Non-empty unless the levels are turned off. After "helm upgrade --reuse-values" from before v0.9.0, the value is missing. */}}
+{{/* Non-empty unless the levels are turned off. A missing value counts as on. */}}
 {{- define "pinnace.priorityLevels" -}}
 {{- if and (ne .Values.mode "standalone") (ne (toString (.Values.priorityLevels).enabled) "false") }}true{{ end }}
 {{- end }}
