@@ -38,8 +38,6 @@ func parseTime(value []byte) time.Time {
 type baseline struct {
 	// Lineage identifies a database from one loss of its data to the next. Copies share it, so it proves no order.
 	Lineage string `json:"lineage"`
-	// History is only passed on, for restores with v0.6.0.
-	History json.RawMessage `json:"history"`
 	// Versions describes the backup's ACME objects, by the digest of their keys.
 	Versions map[string]baselineVersion `json:"versions"`
 	// Hold is the value of the last hold that the baseline accounts for.

@@ -37,8 +37,6 @@ type ClusterManifest struct {
 	Revision int64 `json:"revision"`
 	// Lineage changes when a hold begins. It is empty until then, and in an archive of v0.5.0 or earlier.
 	Lineage string `json:"lineage,omitempty"`
-	// Ancestors are the backups from which the database descends. Only v0.6.0 reads them.
-	Ancestors json.RawMessage `json:"ancestors,omitempty"`
 	// MarkersSince is the time up to which ACME markers may have been lost. It is nil in an archive of v0.6.0 or earlier.
 	MarkersSince *time.Time `json:"markersSince,omitempty"`
 	// KeyRanges are the key prefixes that the archive covers completely, relative to EtcdPrefix.

@@ -67,7 +67,6 @@ func (s ClusterSource) prepare(ctx context.Context, now time.Time) (_ Manifest, 
 		}
 		cluster.MarkersSince = &since
 		cluster.Lineage = base.Lineage
-		cluster.Ancestors = base.History
 	}
 	return Manifest{}, nil, errors.New("the Secrets keep changing: try again")
 }
