@@ -33,9 +33,9 @@ type Group struct {
 	// the server always has.
 	Definitions common.GetOpenAPIDefinitions
 
-	// listedAsStored applies only while Storage is the function at the address declaredStorage.
+	// listedAsStored applies only while Storage is declaredStorage.
 	listedAsStored  []string
-	declaredStorage uintptr
+	declaredStorage func(Deps) (map[string]rest.Storage, error)
 }
 
 // DeclareListedAsStored is for generated code. It returns a group whose current Storage function is known to list and watch the
@@ -43,17 +43,23 @@ type Group struct {
 // encodings, and list them without copies.
 func (g Group) DeclareListedAsStored(plurals ...string) Group {
 	g.listedAsStored = plurals
-	g.declaredStorage = reflect.ValueOf(g.Storage).Pointer()
+	g.declaredStorage = g.Storage
 	return g
 }
 
 // ListedAsStored returns the resources that DeclareListedAsStored has named. It returns none once Storage has been replaced,
 // because the new function can change objects for each request.
 func (g Group) ListedAsStored() []string {
-	if reflect.ValueOf(g.Storage).Pointer() != g.declaredStorage {
+	if !g.HasStorageOf(Group{Storage: g.declaredStorage}) {
 		return nil
 	}
 	return g.listedAsStored
+}
+
+// HasStorageOf reports whether both groups have the same Storage function. Their names do not tell, because a custom server can
+// wrap a group's Storage and keep the rest.
+func (g Group) HasStorageOf(other Group) bool {
+	return reflect.ValueOf(g.Storage).Pointer() == reflect.ValueOf(other.Storage).Pointer()
 }
 
 // Deps holds the dependencies that the server passes to storage and strategies.

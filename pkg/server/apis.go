@@ -6,7 +6,6 @@ package server
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -104,7 +103,5 @@ func hubVersions(group registry.Group, plurals []string) map[string]string {
 // hasBuiltinStorage reports whether a group uses Pinnace's own storage function. Comparing group names is not enough,
 // because a custom server may wrap the storage of a built-in group.
 func hasBuiltinStorage(group registry.Group) bool {
-	return slices.ContainsFunc(registry.Groups(), func(builtin registry.Group) bool {
-		return reflect.ValueOf(builtin.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
-	}) || standalone.Provides(group)
+	return slices.ContainsFunc(registry.Groups(), group.HasStorageOf) || standalone.Provides(group)
 }
