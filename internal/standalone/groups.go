@@ -10,7 +10,6 @@ package standalone
 import (
 	"cmp"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -50,7 +49,5 @@ func Definitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefiniti
 
 // Provides reports whether the storage function of a group comes from this package.
 func Provides(group registry.Group) bool {
-	return slices.ContainsFunc(append(standaloneregistry.Groups(), coreWithoutServiceAccounts()), func(ours registry.Group) bool {
-		return reflect.ValueOf(ours.Storage).Pointer() == reflect.ValueOf(group.Storage).Pointer()
-	})
+	return slices.ContainsFunc(append(standaloneregistry.Groups(), coreWithoutServiceAccounts()), group.HasStorageOf)
 }
