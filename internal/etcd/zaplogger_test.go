@@ -61,8 +61,8 @@ func TestZapLinesBecomeKlogLines(t *testing.T) {
 			}
 			got := strings.TrimSuffix(buffer.String(), "\n")
 			if header, line, ok := strings.Cut(got, "] "); ok {
-				if !strings.Contains(header, "zap_test.go:") {
-					t.Errorf("the line is attributed to %s, want zap_test.go", header)
+				if !strings.Contains(header, "zaplogger_test.go:") {
+					t.Errorf("the line is attributed to %s, want zaplogger_test.go", header)
 				}
 				got = header[:1] + " " + line
 			}

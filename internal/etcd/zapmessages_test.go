@@ -36,7 +36,7 @@ func TestFilteredMessagesExistInEtcd(t *testing.T) {
 		}))
 	}
 
-	file, err := parser.ParseFile(token.NewFileSet(), "zap.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "zaplogger.go", nil, 0)
 	require.NoError(t, err)
 	messages := 0
 	for _, declaration := range file.Decls {
@@ -56,6 +56,6 @@ func TestFilteredMessagesExistInEtcd(t *testing.T) {
 		}
 	}
 	if messages == 0 {
-		t.Error("found no filtered messages in zap.go")
+		t.Error("found no filtered messages in zaplogger.go")
 	}
 }
