@@ -23,11 +23,12 @@ var (
 	// skippedLine matches an empty row, a comment, and the line in which a spreadsheet declares its separator.
 	skippedLine  = regexp.MustCompile(`^([,;\s"]*$|"?\s*(#|;|//(\s|$)|sep=.?$))`)
 	otherComment = regexp.MustCompile(`^(//|/\*|--|<!--)`)
-	// changedCell matches a rounded number or a formula's error, as a value or at the start of a line. Excel takes a token that
-	// starts with "-", "+" or "=" for a formula.
-	changedCell = regexp.MustCompile(`^"?(\d([.,]\d+)?E\+\d+|#(N[A-Z]+|¿NOMBRE)\?|#N/A|#(REF|VALUE|NUM|DIV/0)!)"?([,;\t]|$)`)
-	placeholder = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
-	words       = regexp.MustCompile(`^[\pL ._()-]*$`)
+	// changedCell matches a rounded number or a formula's error in any language, as a value or at the start of a line. Excel takes
+	// a token that starts with "-", "+" or "=" for a formula.
+	changedCell    = regexp.MustCompile(`^"?(\d([.,]\d+)?E\+\d+|#[¿¡]?\p{Lu}+(/0)?[?!]|#N/A)"?([,;\t]|$)`)
+	emptyFirstCell = regexp.MustCompile(`^;[^;\s][^;]*;`)
+	placeholder    = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
+	words          = regexp.MustCompile(`^[\pL ._()-]*$`)
 )
 
 // The columns of kube-apiserver's token file. The last is optional.
@@ -38,6 +39,14 @@ const (
 	groupsColumn
 )
 
+// columnNames match the names of each column in a header, without case and punctuation.
+var columnNames = []*regexp.Regexp{
+	tokenColumn:  regexp.MustCompile(`^(bearer|api|auth|access|static)?(tokens?|password|secret|key|column1)$`),
+	nameColumn:   regexp.MustCompile(`^(user)?(users?|name|login|email|column2)$`),
+	uidColumn:    regexp.MustCompile(`^(user)?(u{0,2}id|column3)$`),
+	groupsColumn: regexp.MustCompile(`^(user)?(groups?|roles?|(group\d)+|column4)$`),
+}
+
 // parseTokens returns the users by token, and an error for the first invalid line. Even then, it returns the users of
 // the valid lines. A line that can be read in two ways is invalid, because a guess would decide who logs in.
 func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr error) {
@@ -45,9 +54,10 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 	if err != nil {
 		return nil, err
 	}
-	p := tokenParser{users: map[string]*user.DefaultInfo{}}
 	// Each line is parsed separately, so that an unclosed quote cannot extend into the next line.
-	for i, line := range strings.Split(text, "\n") {
+	lines := strings.Split(text, "\n")
+	p := tokenParser{separator: fileSeparator(lines), users: map[string]*user.DefaultInfo{}}
+	for i, line := range lines {
 		if err := p.parseLine(line); err != nil && firstErr == nil {
 			firstErr = fmt.Errorf("line %d: %w", i+1, err)
 		}
@@ -56,22 +66,18 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 }
 
 type tokenParser struct {
-	// separator is that of the first row.
 	separator rune
 	users     map[string]*user.DefaultInfo
 }
 
 func (p *tokenParser) parseLine(line string) error {
-	if skippedLine.MatchString(trim(line)) && !changedCell.MatchString(line) {
+	if p.skips(line) {
 		return nil
 	}
 	if strings.ContainsRune(line, utf8.RuneError) {
 		return errors.New("found a character in another encoding, such as Windows-1252; save the file as UTF-8")
 	}
-	if p.separator == 0 {
-		p.separator = separatorOf(line)
-	}
-	r, err := splitRow(line, cmp.Or(p.separator, ','))
+	r, err := splitRow(line, cmp.Or(p.separator, separatorOf(line), ','))
 	if err != nil {
 		return err
 	}
@@ -88,6 +94,22 @@ func (p *tokenParser) parseLine(line string) error {
 	}
 	p.users[token] = info
 	return nil
+}
+
+// skips is false for a row that only looks like a comment, because its token is empty or a formula's error.
+func (p *tokenParser) skips(line string) bool {
+	lostToken := (p.separator == ';' && emptyFirstCell.MatchString(line)) || (changedCell.MatchString(line) && separatorOf(line) != 0)
+	return skippedLine.MatchString(trim(line)) && !lostToken
+}
+
+// fileSeparator returns the separator of the first row, or 0.
+func fileSeparator(lines []string) rune {
+	for _, line := range lines {
+		if separator := separatorOf(line); separator != 0 && !skippedLine.MatchString(trim(line)) {
+			return separator
+		}
+	}
+	return 0
 }
 
 // separatorOf returns the first separator that splits a line into enough columns, or 0.
@@ -135,12 +157,7 @@ func splitRow(line string, separator rune) (row, error) {
 // columnNamed returns the column that a header means by a name, or -1.
 func columnNamed(name string) int {
 	name = strings.NewReplacer(" ", "", "_", "", "-", "", ",", "").Replace(strings.ToLower(name))
-	return slices.IndexFunc([]string{
-		tokenColumn:  "token tokens bearertoken apitoken authtoken accesstoken statictoken apikey password secret key column1",
-		nameColumn:   "user users username name login email column2",
-		uidColumn:    "uid id uuid userid useruid column3",
-		groupsColumn: "group groups usergroups role roles group1group2 group1group2group3 column4",
-	}, func(names string) bool { return slices.Contains(strings.Fields(names), name) })
+	return slices.IndexFunc(columnNames, func(names *regexp.Regexp) bool { return names.MatchString(name) })
 }
 
 // isHeader requires three column names, because "token,user,1" is a plausible test credential.
@@ -164,7 +181,7 @@ func (r row) checkNotHeader() error {
 	}
 	token, name, uid := r.values[tokenColumn], r.values[nameColumn], r.values[uidColumn]
 	mayBeNames := !slices.Contains(r.values[:groupsColumn], "") && name != uid && words.MatchString(strings.Join(r.values, ""))
-	if known >= 3 || (mayBeNames && (capitalized || token == "token")) {
+	if known >= 3 || (mayBeNames && (known >= 2 || capitalized || strings.EqualFold(token, "token"))) {
 		return errors.New(`looks like a header, but is not token,user,uid,groups: put the columns in that order, ` +
 			`and start the line with "#"; if it is a user, choose a random token`)
 	}
