@@ -16,7 +16,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -69,8 +68,7 @@ func (s Set) Prepare(ctx context.Context) error {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		// Without its NULs, UTF-16 matches too, also in a file that userfile.Text rejects.
-		if strings.Contains(strings.ReplaceAll(string(content), "\x00", ""), "PRIVATE KEY-----") {
+		if countKeyBoundaries(content) > 0 {
 			return fmt.Errorf("%s would be overwritten, but holds a private key: move the key to its own file", path)
 		}
 	}

@@ -56,8 +56,13 @@ func countKeys(content []byte) int {
 	if k := findKeyBag(content); k != nil {
 		return len(slices.DeleteFunc(k.bags, func(bag safeBag) bool { return bag.Type.String() == oidCertificateBag }))
 	}
-	text, _ := userfile.Text(content)
-	return strings.Count(text, "PRIVATE KEY-----") / 2 // BEGIN and END
+	return countKeyBoundaries(content) / 2
+}
+
+// countKeyBoundaries counts the BEGIN and END lines of private keys. Without its NULs, UTF-16 matches too, also in a file that
+// userfile.Text rejects.
+func countKeyBoundaries(content []byte) int {
+	return strings.Count(strings.ReplaceAll(string(content), "\x00", ""), "PRIVATE KEY-----")
 }
 
 // hasAlias ignores case, as Java does.

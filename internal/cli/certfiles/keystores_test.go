@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -142,4 +143,20 @@ func TestKeystoreWithAnotherKeyIsKept(t *testing.T) {
 		require.NoError(t, os.Remove(path))
 	}
 	wantKeystoreUpdates(t, s, s.PKCS12())
+}
+
+// The ">>" of Windows PowerShell appends UTF-16, whatever the file's encoding.
+func TestKeystoreWithAnAppendedKeyIsKept(t *testing.T) {
+	t.Parallel()
+	pair := newPair(t)
+	s := withKeystores(t, pair)
+	appended, err := unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewEncoder().Bytes(newPair(t).KeyPEM)
+	require.NoError(t, err)
+	content := slices.Concat(pair.CertPEM, pair.KeyPEM, appended)
+	write(t, s.PEM(), content, 0o600)
+	_, err = s.UpdateKeystores(t.Context(), s.Key(), t.Logf)
+	wantError(t, err, s.PEM()+": it holds several keys")
+	if got, err := os.ReadFile(s.PEM()); err != nil || !slices.Equal(got, content) {
+		t.Errorf("%s was replaced: %v", s.PEM(), err)
+	}
 }
