@@ -13,7 +13,7 @@ const CheckPath = "/pki/renewal-check"
 type Check struct {
 	// Serial identifies the machine's certificate.
 	Serial string
-	// Seed is a random value that the machine keeps. With it, the ETag changes neither with a renewal nor daily.
+	// Seed is a random value that the machine keeps. It spreads the times at which machines read their CRLs again.
 	Seed string
 	// Roots and CRLs name the signers whose roots and CRLs the machine keeps in files.
 	Roots, CRLs []string

@@ -4,7 +4,6 @@
 package grants
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -31,10 +30,9 @@ import (
 const (
 	// snapshotLifetime is how long one reading of the watch caches serves all checks, unless a CA or a revocation changes.
 	snapshotLifetime = time.Second
-	// An ETag without a seed changes once per fullReadPeriod, because its machine has no timer for a full read. If the
-	// machine keeps CRLs, it changes crlReadsPerLifetime times before one expires.
-	fullReadPeriod      = 24 * time.Hour
+	// The ETag of a machine that keeps CRLs changes crlReadsPerLifetime times before one expires, and at least once per maxCRLPeriod.
 	crlReadsPerLifetime = 12
+	maxCRLPeriod        = 24 * time.Hour
 	// settlingTime is how long other replicas may still have the previous keys. The ETag changes again after that, in
 	// case the machine has read from such a replica.
 	settlingTime = 2 * keyring.MaxStaleness
@@ -122,16 +120,12 @@ func (c *Checker) tag(ctx context.Context, check enrollauth.Check) (string, erro
 	if err != nil {
 		return "", err
 	}
-	period := fullReadPeriod
-	if len(check.CRLs) > 0 {
-		period = min(period, c.CRLLifetime/crlReadsPerLifetime)
-	}
-	// Each machine's periods start at another time.
-	offset := time.Duration(crc32.ChecksumIEEE([]byte(cmp.Or(check.Seed, check.Serial)))) * time.Millisecond
 	now := c.Clock.Now()
 	var periodStart int64
-	if check.Seed == "" || len(check.CRLs) > 0 {
-		periodStart = now.Add(offset).Truncate(period).Unix()
+	if len(check.CRLs) > 0 {
+		// Each machine's periods start at another time.
+		offset := time.Duration(crc32.ChecksumIEEE([]byte(check.Seed))) * time.Millisecond
+		periodStart = now.Add(offset).Truncate(min(maxCRLPeriod, c.CRLLifetime/crlReadsPerLifetime)).Unix()
 	}
 	content := fmt.Appendln(nil, s.keys, now.Sub(s.keysChangedAt) < settlingTime, periodStart)
 	for _, signer := range check.Roots {

@@ -64,7 +64,7 @@ func TestRenewalCheck(t *testing.T) {
 		return fmt.Sprintf("%s", regexp.MustCompile(`(?m)^`+pattern+`.*$`).FindAll(metrics, -1))
 	}
 
-	// Controllers also read from etcd, and a machine's tag changes once a day. Scraping the metrics lists the grants.
+	// Controllers also read from etcd, and a tag that covers CRLs changes once a day. Scraping the metrics lists the grants.
 	const checkedReads = `etcd_requests_total.*resource="(certificate|cluster|issued)`
 	require.Eventually(t, func() error {
 		_, tag := s.check(t, withCRL, "")

@@ -37,8 +37,7 @@ func (Strategy) ValidateUpdate(ctx context.Context, account, old *pkiv1alpha1.AC
 		validation.ValidateImmutableField(spec.CredentialName, old.Spec.CredentialName, path.Child("credentialName")),
 		validation.ValidateImmutableField(spec.CredentialUID, old.Spec.CredentialUID, path.Child("credentialUID")),
 	)
-	// A client of an earlier release drops the field.
-	if binding := spec.ExternalAccountBinding; len(binding) > 0 && !bytes.Equal(binding, old.Spec.ExternalAccountBinding) {
+	if !bytes.Equal(spec.ExternalAccountBinding, old.Spec.ExternalAccountBinding) {
 		errs = append(errs, field.Forbidden(path.Child("externalAccountBinding"), "is immutable"))
 	}
 	if old.Spec.Deactivated && !spec.Deactivated {

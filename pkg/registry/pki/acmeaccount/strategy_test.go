@@ -18,11 +18,13 @@ import (
 func TestUsersCannotTakeOverAnAccount(t *testing.T) {
 	old := &pkiv1alpha1.ACMEAccount{
 		ObjectMeta: metav1.ObjectMeta{Name: "a"},
-		Spec:       pkiv1alpha1.ACMEAccountSpec{CredentialName: "c", CredentialUID: "1", PublicKey: []byte{1}, Deactivated: true},
+		Spec: pkiv1alpha1.ACMEAccountSpec{
+			CredentialName: "c", CredentialUID: "1", PublicKey: []byte{1}, ExternalAccountBinding: []byte("{}"), Deactivated: true,
+		},
 	}
 	changed := old.DeepCopy()
 	changed.Spec = pkiv1alpha1.ACMEAccountSpec{CredentialName: "d", CredentialUID: "2", PublicKey: []byte{2}}
-	never := []string{"spec.credentialName", "spec.credentialUID", "spec.deactivated"}
+	never := []string{"spec.credentialName", "spec.credentialUID", "spec.externalAccountBinding", "spec.deactivated"}
 	for _, test := range []struct {
 		user user.Info
 		want []string
