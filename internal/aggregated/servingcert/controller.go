@@ -260,7 +260,7 @@ func (c *Controller) reconcileSecret(ctx context.Context, services []apiregistra
 			return fmt.Errorf("writing the Secret %s: %w", c.Name(), err)
 		}
 		logger := klog.FromContext(ctx)
-		logger.Info("Updated the serving certificate Secret", "secret", c.Name(), "changes", describeChanges(changes))
+		logger.Info("Updated the serving certificate Secret", "secret", c.Name(), "changes", changes)
 		if slices.Contains(changes, CAExpired) {
 			logger.Error(nil, "Replaced an expired serving CA; kube-apiserver could not verify any replica while it was expired", "secret", c.Name())
 		}

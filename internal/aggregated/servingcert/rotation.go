@@ -53,15 +53,15 @@ type Change string
 // These are the steps that State.Next can take. CAExpired means that clients have been unable to verify the server.
 const (
 	CAExpired       Change = "the CA had expired"
-	CAMade          Change = "a CA was made, which signs at once"
-	NextCAMade      Change = "the next CA was made"
-	NextCATrusted   Change = "all clients have been told to trust the next CA"
-	NextCAUntrusted Change = "not all clients are told to trust the next CA any more"
-	NextCASigns     Change = "the next CA has taken over"
+	CAMade          Change = "generated a CA"
+	NextCAMade      Change = "generated the next CA"
+	NextCATrusted   Change = "every caBundle contains the next CA"
+	NextCAUntrusted Change = "a caBundle no longer contains the next CA"
+	NextCASigns     Change = "switched signing to the next CA"
 	FormerCAAdopted Change = "a former CA stays trusted"
 	FormerCADropped Change = "a former CA has expired"
-	ServingMade     Change = "a serving certificate was made"
-	Restored        Change = "what was lost was restored"
+	ServingMade     Change = "issued a serving certificate"
+	Restored        Change = "restored the Secret from memory"
 )
 
 // Next returns the desired state and the changes that lead to it. If there are no changes, s is up to date. The caller must store
