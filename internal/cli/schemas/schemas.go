@@ -26,9 +26,6 @@ import (
 func Write(dir, suffix string) (count int, _ error) {
 	all := definitions(openapi.GetOpenAPIDefinitions(spec.MustCreateRef))
 	for _, group := range registry.Groups() {
-		if group.StandaloneOnly {
-			continue
-		}
 		gv := schema.GroupVersion{Group: kubegroups.WithSuffix(group.Name, suffix), Version: group.Version}
 		if err := os.MkdirAll(filepath.Join(dir, gv.Group), 0o755); err != nil {
 			return count, err

@@ -22,9 +22,8 @@ func TestGroupsHaveAPIServices(t *testing.T) {
 	t.Parallel()
 	var want []string
 	for _, group := range registry.Groups() {
-		if name, _, _ := strings.Cut(group.Name, "."); !group.StandaloneOnly {
-			want = append(want, group.Version+"."+name+".pinnace.dev")
-		}
+		name, _, _ := strings.Cut(group.Name, ".")
+		want = append(want, group.Version+"."+name+".pinnace.dev")
 	}
 	slices.Sort(want)
 

@@ -5,7 +5,6 @@ package pki
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +21,7 @@ func TestWrappedEndpointsFailStartup(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{csrs + "/status", "certificaterevocations", issuances, "enrollmenttokens"} {
 		t.Run(name, func(t *testing.T) {
-			groups := slices.DeleteFunc(registry.Groups(), func(group registry.Group) bool { return group.StandaloneOnly })
+			groups := registry.Groups()
 			for i, group := range groups {
 				groups[i].Storage = func(deps registry.Deps) (map[string]rest.Storage, error) {
 					storage, err := group.Storage(deps)
