@@ -209,6 +209,11 @@ func TestCheckImport(t *testing.T) {
 			"internal/pki/ca/keyring", "internal/pki/revocation",
 			"internal/pki/ca/keyring imports internal/pki/revocation, but internal/pki is not below internal/pki/ca/keyring in " + layersPage,
 		},
+		"an exception": {"internal/backup", "internal/pki/grantstate", ""},
+		"beside an exception": {
+			"internal/backup", "internal/pki/grants",
+			"internal/backup imports internal/pki/grants, but internal/pki is not below internal/backup in " + layersPage,
+		},
 		"between libraries": {
 			"internal/kube/builtin", "internal/kube/kubegroups",
 			"internal/kube/builtin imports internal/kube/kubegroups, but is a library in " + layersPage,

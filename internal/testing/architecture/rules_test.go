@@ -79,6 +79,14 @@ func isTestSupport(path string) bool {
 	return isWithin(path, "internal/testing") || isWithin(path, "test") || isWithin(path, "hack")
 }
 
+// exceptions lists what a component may import, although it is not in a lower layer.
+var exceptions = map[string][]string{
+	"pkg/admission": {"internal/authz"}, // to authorize the use of signers
+	// A restore and doctor must judge grants and leftovers by the same rules as the server.
+	"internal/backup":     {"internal/pki/grantstate"},
+	"internal/cli/doctor": {"internal/pki/grantstate", "internal/aggregated/leftovers"},
+}
+
 // checkImport returns a description of the rule that a non-test import violates, or "" if the import is allowed.
 func (l layers) checkImport(from, to string) string {
 	source, ours := strings.CutPrefix(from, modulePath+"/")
@@ -113,11 +121,10 @@ func (l layers) checkImport(from, to string) string {
 		return ""
 	case l[upper].library:
 		return fmt.Sprintf("%s imports %s, but is a library in %s", source, target, layersPage)
-	case isWithinAny(source, "pkg/apis", "pkg/registry") && isWithin(target, "internal/standalone"):
+	case isWithinAny(source, "pkg/admission", "pkg/apis", "pkg/generated", "pkg/registry", "internal/authn", "internal/authz") &&
+		isWithin(target, "internal/standalone"):
 		return fmt.Sprintf("%s imports %s, which is only for standalone mode", source, target)
-	case l[upper].row == l[lower].row:
-		return ""
-	case upper == "pkg/admission" && lower == "internal/authz": // Allowed, because admission plugins authorize the use of signers.
+	case l[upper].row == l[lower].row, isWithinAny(target, exceptions[upper]...):
 		return ""
 	case l[upper].layer >= l[lower].layer:
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
