@@ -138,7 +138,7 @@ func (e *Embedded) start(ctx context.Context) error {
 // readyVerbosity is the log verbosity of "etcd is ready", which is hidden by default because the server prints its own message.
 const readyVerbosity = 2
 
-// launch runs embed.StartEtcd in a separate goroutine, because on a fatal etcd error logging.FatalHook terminates the calling
+// launch runs embed.StartEtcd in a separate goroutine, because on a fatal etcd error fatalHook terminates the calling
 // goroutine.
 func (e *Embedded) launch() error {
 	cfg := e.config.embedConfig(newZapLogger(e.logger, e.hook))
@@ -177,7 +177,7 @@ func (e *Embedded) awaitReady(ctx context.Context) error {
 }
 
 // awaitInitialized calls e.initialize and waits for it. The call runs in a separate goroutine, because on a fatal etcd error
-// logging.FatalHook terminates the calling goroutine.
+// fatalHook terminates the calling goroutine.
 func (e *Embedded) awaitInitialized(ctx context.Context) error {
 	served := make(chan error, 1)
 	go func() { served <- e.initialize(ctx) }()

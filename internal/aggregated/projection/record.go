@@ -47,8 +47,8 @@ type record struct {
 	// Namespace is the ID of the namespace in which the source was created or adopted, or last had a copy. No copy is created in
 	// another one. The records of v0.5.0 and earlier lack it.
 	Namespace string `json:"namespace,omitempty"`
-	// Annotations is the hash of the source's annotations. It is not in the digest, so that v0.6.0 can verify the record. That
-	// release lacks it, and let users without the native permission change annotations, so they are not copied while it is empty.
+	// Annotations is the hash of the source's annotations. It is not in the digest. The records of v0.6.0 and earlier lack it.
+	// Those releases let users without the native permission change annotations, so they are not copied while it is empty.
 	Annotations string `json:"annotations,omitempty"`
 
 	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy cannot be read later from the

@@ -77,7 +77,7 @@ func (p *Projector) adoptCommand(source *appsv1.DaemonSet) string {
 
 func (p *Projector) synced(source, native *appsv1.DaemonSet, r record) outcome {
 	message := "The native DaemonSet of the same name is up to date."
-	// A replica of v0.6.0 erases r.Annotations, so the copy can also have annotations that the source has lost.
+	// If v0.6.0 wrote the record last, the copy can also have annotations that the source has lost.
 	copied, _ := split(native.Annotations, annotationEntry, copiedKeys(native))
 	if r.Annotations == "" && (len(extraAnnotations(source)) > 0 || len(copied) > 0) {
 		message += " Annotations that an earlier release stored are copied or removed with the next change, or when you run: " + p.adoptCommand(source)

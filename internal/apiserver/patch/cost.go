@@ -47,7 +47,7 @@ type CostEstimator struct {
 	sets   Sets
 }
 
-// NewCostEstimator returns an Estimator with no registered kinds. If a field has no schema, the Estimator assumes that maps and lists
+// NewCostEstimator returns a CostEstimator with no registered kinds. If a field has no schema, it assumes that maps and lists
 // of maps are merged item by item. It assumes the same for the list fields that the sets argument names.
 func NewCostEstimator(sets Sets) *CostEstimator {
 	return &CostEstimator{byType: map[reflect.Type]fieldType{}, byKind: map[schema.GroupVersionKind]fieldType{}, sets: sets}

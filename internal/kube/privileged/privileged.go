@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package privileged decides for each request whether privileged containers are allowed. Upstream's validation reads a setting
+// Package privileged decides by a context whether privileged containers are allowed. Upstream's validation reads a setting
 // that is process-wide and can be set only once, so this package removes the errors that the setting causes.
 package privileged
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package csr provides the building blocks of a CSR controller. The approving, signing and cleaning
-// controllers share them, and a custom approver or signer can use them too.
+// controllers share them.
 //
 // [StateOf] reduces a CSR's conditions and certificate to one [State]. [Queue] calls a handler for each CSR that
 // passes a filter, and retries failures with backoff. [Events] and [Metrics] report the results.

@@ -20,8 +20,8 @@ import (
 )
 
 // LiftAnnotation lifts one cause of an ACMECredential's suspension, and keeps its creator. An update sets it to
-// Restored, or to CreatorRevoked for the revoked logins of the requesting user. The server does not store it, but an
-// earlier release does. Only a new value counts, so a space and any text can follow the reason.
+// Restored, or to CreatorRevoked for the revoked logins of the requesting user. The server does not store it, but old
+// data can have it. Only a new value counts, so a space and any text can follow the reason.
 const LiftAnnotation = "pki.pinnace.dev/lift"
 
 // lift stores the approval of old in updated, and adds that the cause in a LiftAnnotation has ended.

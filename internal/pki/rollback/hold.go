@@ -57,8 +57,8 @@ type Restore struct {
 // zeroNanoseconds separates the time of a hold from its ID. time.Parse ignores the digits that follow it.
 const zeroNanoseconds = ".000000000"
 
-// NewHold returns the value of HoldKey for a hold that begins now. The whole value must be an RFC 3339 time, because
-// v0.5.0 parses it as one to enforce the hold.
+// NewHold returns the value of HoldKey for a hold that begins now. It is an RFC 3339 time, whose digits after
+// the nanoseconds are the hold's ID.
 func NewHold(now time.Time) string {
 	id := fmt.Sprintf("%020d", rand.Uint64()) // a fixed length lets a dry run predict the size of the disputes
 	return strings.TrimSuffix(Timestamp(now), "Z") + zeroNanoseconds + id + "Z"

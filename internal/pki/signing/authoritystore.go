@@ -69,7 +69,7 @@ func placeholderAuthority(name string, now time.Time) (*authority, error) {
 	return newAuthority(name, ca.Chain, key)
 }
 
-// generateCA returns a new root CA with the same certificate profile as the CAs that pki.EnsureAuthority generates.
+// generateCA returns a new root CA with the same certificate profile as the CAs that servercerts.EnsureAuthority generates.
 func generateCA(name string, keyType certs.KeyType, now time.Time) (StoredCA, error) {
 	key, err := keyType.Generate()
 	if err != nil {

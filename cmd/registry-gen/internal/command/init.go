@@ -94,6 +94,7 @@ func (c command) create(files map[string][]byte) error {
 	return write(".", changes, c.stdout)
 }
 
+// sourceDir returns the checkout that this program was compiled from.
 func sourceDir() string {
 	_, file, _, _ := runtime.Caller(0)
 	return path.Join(path.Dir(file), "../../../..")

@@ -31,7 +31,7 @@ type sharedRings struct {
 }
 
 // envelope is the format of a key ring in etcd. Until the sharing key is first replaced (while keyring.Ring.SharingEpoch is 0),
-// the encrypted Ring is stored without the envelope, so that earlier releases can read it.
+// the encrypted Ring is stored without the envelope.
 type envelope struct {
 	Epoch int    `json:"epoch"`
 	Ring  []byte `json:"ring"`
