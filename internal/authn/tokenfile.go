@@ -27,8 +27,10 @@ var (
 	// a token that starts with "-", "+" or "=" for a formula.
 	changedCell    = regexp.MustCompile(`^"?(\d([.,]\d+)?E\+\d+|#[¿¡]?\p{Lu}+(/0)?[?!]|#N/A)"?([,;\t]|$)`)
 	emptyFirstCell = regexp.MustCompile(`^;[^;\s][^;]*;`)
-	placeholder    = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
-	words          = regexp.MustCompile(`^[\pL ._()-]*$`)
+	// listType matches what Export-Csv writes for a property that holds several values.
+	listType    = regexp.MustCompile(`^System\.(\w+\[\]$|Collections\.)`)
+	placeholder = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
+	words       = regexp.MustCompile(`^[\pL ._()-]*$`)
 )
 
 // The columns of kube-apiserver's token file. The last is optional.
@@ -41,10 +43,10 @@ const (
 
 // columnNames match the names of each column in a header, without case and punctuation.
 var columnNames = []*regexp.Regexp{
-	tokenColumn:  regexp.MustCompile(`^(bearer|api|auth|access|static)?(tokens?|password|secret|key|column1)$`),
-	nameColumn:   regexp.MustCompile(`^(user)?(users?|name|login|email|column2)$`),
-	uidColumn:    regexp.MustCompile(`^(user)?(u{0,2}id|column3)$`),
-	groupsColumn: regexp.MustCompile(`^(user)?(groups?|roles?|(group\d)+|column4)$`),
+	tokenColumn:  regexp.MustCompile(`^(bearer|api|auth|access|static)?(tokens?|password|secret|key|(column|h)1)$`),
+	nameColumn:   regexp.MustCompile(`^(user)?(users?|name|login|email|(column|h)2)$`),
+	uidColumn:    regexp.MustCompile(`^(user)?(u{0,2}id|(column|h)3)$`),
+	groupsColumn: regexp.MustCompile(`^(user)?(groups?|roles?|(group\d)+|(column|h)4)$`),
 }
 
 // parseTokens returns the users by token, and an error for the first invalid line. Even then, it returns the users of
@@ -124,8 +126,9 @@ func separatorOf(line string) rune {
 
 // row is a line with at least four columns, of which the last may be empty.
 type row struct {
-	line   string
-	values []string
+	line      string
+	separator rune
+	values    []string
 	// unquoted is like values, but is empty for each column in double quotes, whose meaning is not in doubt.
 	unquoted []string
 }
@@ -137,14 +140,14 @@ func splitRow(line string, separator rune) (row, error) {
 	reader.Comma, reader.TrimLeadingSpace = separator, separator != '\t'
 	values, err := reader.Read()
 	if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
-		return row{}, fmt.Errorf("position %d: %w", syntax.Column, syntax.Err)
+		return row{}, fmt.Errorf("position %d: %w; double quotes must enclose a whole value, within one line", syntax.Column, syntax.Err)
 	}
 	if len(values) < groupsColumn {
 		return row{}, fmt.Errorf(`must have at least 3 columns (token, user name, user uid), found %d with the separator %q; start a comment with "#"`,
 			len(values), separator)
 	}
 	columns := max(len(values), groupsColumn+1)
-	r := row{line: line, values: make([]string, columns), unquoted: make([]string, columns)}
+	r := row{line: line, separator: separator, values: make([]string, columns), unquoted: make([]string, columns)}
 	for i, value := range values {
 		r.values[i] = trim(value)
 		if _, start := reader.FieldPos(i); value != "" && line[start-1] != '"' {
@@ -227,12 +230,23 @@ func (r row) checkValues() error {
 		return errors.New(`found single or typographic quotes; use "`)
 	case strings.Join(r.values[groupsColumn+1:], "") != "":
 		return errors.New(`found more than 4 columns; write several groups as "group1,group2", in double quotes`)
-	case strings.ContainsAny(r.unquoted[groupsColumn], ";|"):
-		return errors.New(`found ";" or "|" in the groups; write them as "group1,group2", in double quotes`)
+	case r.mayListGroupsWithoutCommas():
+		return errors.New(`found ";" or "|" in the groups; write them as "group1,group2", in double quotes, or one such name as "a|b,"`)
+	case slices.ContainsFunc(r.values, listType.MatchString):
+		return errors.New(`PowerShell has saved the type of a list instead of its values; convert the list with -join ","`)
 	case groups == "" && (uid == user.SystemPrivilegedGroup || (strings.Contains(uid, ",") && !strings.Contains(uid, "="))):
 		return errors.New("the third column is the UID; groups belong in the fourth")
 	}
 	return nil
+}
+
+// mayListGroupsWithoutCommas trusts quotes only if the user has chosen them. Programs quote every cell, or each that has the separator.
+func (r row) mayListGroupsWithoutCommas() bool {
+	groups := r.unquoted[groupsColumn]
+	if all := r.values[groupsColumn]; !strings.Contains(all, ",") && (r.unquoted[nameColumn] == "" || strings.ContainsRune(all, r.separator)) {
+		groups = all
+	}
+	return strings.ContainsAny(groups, ";|")
 }
 
 func (r row) user() *user.DefaultInfo {
