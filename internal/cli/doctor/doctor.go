@@ -75,7 +75,7 @@ type Config struct {
 	FindService bool
 	// ServingSecret is the name of the Secret that holds the serving certificate, in the Service's namespace.
 	ServingSecret string
-	// GroupSuffix is the server's --api-group-suffix. If empty, it is inferred from the APIServices that point to the Service.
+	// GroupSuffix is the server's --api-group-suffix. If empty, it is inferred from the Service's APIServices, or else its pods.
 	GroupSuffix string
 	// Timeout is how long a check may take.
 	Timeout time.Duration

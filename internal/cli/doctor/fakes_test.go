@@ -186,7 +186,12 @@ func TestExamine(t *testing.T) {
 		"default cluster without Pinnace": {
 			cluster: newFakeCluster([]any{localAPIService("apps"), localAPIService("certificates.k8s.io")}, nil, authenticationConfigMap(`["front"]`)),
 			want: []string{`problem  registration  kube-apiserver serves apps/v1 and certificates\.k8s\.io/v1 itself, and no APIService points to Service pinnace-system/pinnace → ` +
-				`.*: kubectl apply -k artifacts/overlays/renamed\n`},
+				`.*: helm install pinnace artifacts/charts/pinnace --namespace pinnace-system --create-namespace --wait\n`},
+		},
+		"renamed groups whose APIServices were deleted": {
+			cluster: newFakeCluster([]any{localAPIService("apps"), localAPIService("certificates.k8s.io")}, nil,
+				service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), serverPod(time.Hour, "--api-group-suffix=example.com")),
+			want: []string{`problem  registration  there is no APIService v1\.apps\.example\.com and no v1\.certificates\.example\.com, so no request reaches Pinnace`},
 		},
 
 		"a takeover with the manifests of an earlier release": {

@@ -139,6 +139,10 @@ func (insp *inspection) groups(ctx context.Context) ([]group, error) {
 			suffix = suffixOf(s.groupVersion())
 		}
 	}
+	if suffix == "" && !slices.ContainsFunc(all, func(s apiService) bool { return insp.pointsToService(&s) }) {
+		pods, _ := insp.pods(ctx) // the permissions check reports an error
+		suffix = newestOf(pods).flag("--api-group-suffix")
+	}
 	var out []group
 	for _, g := range available {
 		if g.StandaloneOnly {

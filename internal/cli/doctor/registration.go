@@ -105,7 +105,7 @@ func summarizeRegistration(insp *inspection, here, missing, taken []string) []Fi
 		out = append(out, insp.withHelm(Finding{
 			Status: Problem, Message: fmt.Sprintf("kube-apiserver serves %s itself, and no APIService points to Service %s", joinNames(taken), insp.Service),
 			Remedy:  "set --service if Pinnace uses another Service, or install it with renamed groups",
-			Command: "kubectl apply -k artifacts/overlays/renamed",
+			Command: "helm install pinnace artifacts/charts/pinnace --namespace pinnace-system --create-namespace --wait",
 		}, restoreRelease))
 	}
 	if len(missing) > 0 {
