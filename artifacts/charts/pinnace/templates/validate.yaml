@@ -66,7 +66,7 @@
 {{- else if and (hasPrefix "mode=takeover" $installed) (eq .Values.mode "renamed") }}
 {{- fail (printf "changing %s to %s would hide the stored objects: pass --reset-then-reuse-values to keep the release's values, or see docs/operations/takeover.md to move to renamed groups" $installed $requested) }}
 {{- else if ne $installed $requested }}
-{{- fail (printf "changing %s to %s would hide the stored objects: pass --reset-then-reuse-values to keep the release's values, or uninstall it first" $installed $requested) }}
+{{- fail (printf "changing %s to %s would hide the stored objects: keep these values, for example with --reset-then-reuse-values, or uninstall the release first" $installed $requested) }}
 {{- end }}
 {{- if and (or (.Values.acme).url (.Values.acme).nodePort) (not .Values.acme.enabled) }}
 {{- fail "acme.url and acme.nodePort require acme.enabled=true" }}
