@@ -113,8 +113,8 @@ func (p pair) verify(c client, args []string) {
 const inChild = "PINNACE_TEST_PAIR"
 
 // loggedError matches the errors of a closed watch, of a call to an earlier run's port, and of a second server in a process. On a busy
-// machine, kube-aggregator's own timers cause others.
-var loggedError = regexp.MustCompile(`(?m)^E\d{4} .*(Timeout or abort|connection refused|register metrics).*`)
+// machine, kube-aggregator's own timers cause others, and a client can give up on a discovery request.
+var loggedError = regexp.MustCompile(`(?m)^E\d{4} .*(Timeout or abort.*watch=true|connection refused|register metrics).*`)
 
 func (p pair) checkLog(t *testing.T, log []byte) {
 	t.Helper()
