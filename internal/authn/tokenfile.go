@@ -58,7 +58,8 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 	}
 	// Each line is parsed separately, so that an unclosed quote cannot extend into the next line.
 	lines := strings.Split(text, "\n")
-	p := tokenParser{separator: fileSeparator(lines), users: map[string]*user.DefaultInfo{}}
+	isASCII := !slices.ContainsFunc(content, func(b byte) bool { return b > unicode.MaxASCII })
+	p := tokenParser{separator: fileSeparator(lines), isASCII: isASCII, users: map[string]*user.DefaultInfo{}}
 	for i, line := range lines {
 		if err := p.parseLine(line); err != nil && firstErr == nil {
 			firstErr = fmt.Errorf("line %d: %w", i+1, err)
@@ -69,7 +70,9 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 
 type tokenParser struct {
 	separator rune
-	users     map[string]*user.DefaultInfo
+	// isASCII means that the file's other characters may have become "?", as by default with Export-Csv in Windows PowerShell.
+	isASCII bool
+	users   map[string]*user.DefaultInfo
 }
 
 func (p *tokenParser) parseLine(line string) error {
@@ -88,6 +91,9 @@ func (p *tokenParser) parseLine(line string) error {
 	}
 	if err := cmp.Or(r.checkNotHeader(), r.checkSeparator(), r.checkToken(), r.checkValues()); err != nil {
 		return err
+	}
+	if p.isASCII && strings.Contains(strings.Join(r.values[nameColumn:], ""), "?") {
+		return errors.New(`found "?", which may replace a lost character; check the value, and save the file as UTF-8 with a byte order mark`)
 	}
 	token, info := r.values[tokenColumn], r.user()
 	if earlier := p.users[token]; earlier != nil && !sameUser(earlier, info) {
@@ -184,7 +190,8 @@ func (r row) checkNotHeader() error {
 	}
 	token, name, uid := r.values[tokenColumn], r.values[nameColumn], r.values[uidColumn]
 	mayBeNames := !slices.Contains(r.values[:groupsColumn], "") && name != uid && words.MatchString(strings.Join(r.values, ""))
-	if known >= 3 || (mayBeNames && (known >= 2 || capitalized || strings.EqualFold(token, "token"))) {
+	namesAColumn := strings.EqualFold(token, "token") || columnNamed(uid) == uidColumn
+	if known >= 3 || (mayBeNames && (known >= 2 || capitalized || namesAColumn)) {
 		return errors.New(`looks like a header, but is not token,user,uid,groups: put the columns in that order, ` +
 			`and start the line with "#"; if it is a user, choose a random token`)
 	}
