@@ -41,13 +41,13 @@ const (
 	groupsColumn
 )
 
-// columnNames match the names of each column in a header, without case and punctuation.
-var columnNames = []*regexp.Regexp{
-	tokenColumn:  regexp.MustCompile(`^(bearer|api|auth|access|static)?(tokens?|password|secret|key|(column|h)1)$`),
-	nameColumn:   regexp.MustCompile(`^(user)?(users?|name|login|email|(column|h)2)$`),
-	uidColumn:    regexp.MustCompile(`^(user)?(u{0,2}id|(column|h)3)$`),
-	groupsColumn: regexp.MustCompile(`^(user)?(groups?|roles?|(group\d)+|(column|h)4)$`),
-}
+// These match the names of each column in a header, without case and punctuation.
+var (
+	tokenHeading  = regexp.MustCompile(`^(bearer|api|auth|access|static)?(tokens?|password|secret|key|(column|h)1)$`)
+	nameHeading   = regexp.MustCompile(`^(user)?(users?|name|login|email|(column|h)2)$`)
+	uidHeading    = regexp.MustCompile(`^(user)?(u{0,2}id|(column|h)3)$`)
+	groupsHeading = regexp.MustCompile(`^(user)?(groups?|roles?|(group\d)+|(column|h)4)$`)
+)
 
 // parseTokens returns the users by token, and an error for the first invalid line. Even then, it returns the users of
 // the valid lines. A line that can be read in two ways is invalid, because a guess would decide who logs in.
@@ -166,7 +166,8 @@ func splitRow(line string, separator rune) (row, error) {
 // columnNamed returns the column that a header means by a name, or -1.
 func columnNamed(name string) int {
 	name = strings.NewReplacer(" ", "", "_", "", "-", "", ",", "").Replace(strings.ToLower(name))
-	return slices.IndexFunc(columnNames, func(names *regexp.Regexp) bool { return names.MatchString(name) })
+	headings := []*regexp.Regexp{tokenColumn: tokenHeading, nameColumn: nameHeading, uidColumn: uidHeading, groupsColumn: groupsHeading}
+	return slices.IndexFunc(headings, func(heading *regexp.Regexp) bool { return heading.MatchString(name) })
 }
 
 // isHeader requires three column names, because "token,user,1" is a plausible test credential.
