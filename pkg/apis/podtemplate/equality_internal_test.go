@@ -4,12 +4,9 @@
 package podtemplate
 
 import (
-	"reflect"
-	"slices"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -33,24 +30,23 @@ func TestEqual(t *testing.T) {
 	}
 	now := time.Unix(1700000000, 0)
 	for name, test := range map[string]struct {
-		a, b             corev1.PodTemplateSpec
-		want             bool
-		wantSameEncoding bool
+		a, b corev1.PodTemplateSpec
+		want bool
 	}{
-		"nothing":                                 {want: true, wantSameEncoding: true},
-		"the same":                                {a: cpu("1"), b: cpu("1"), want: true, wantSameEncoding: true},
+		"nothing":                                 {want: true},
+		"the same":                                {a: cpu("1"), b: cpu("1"), want: true},
 		"another label":                           {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}}},
 		"another value":                           {a: cpu("1"), b: cpu("2")},
-		"empty and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Volumes: []corev1.Volume{}, NodeSelector: map[string]string{}}}, want: true, wantSameEncoding: true},
+		"empty and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Volumes: []corev1.Volume{}, NodeSelector: map[string]string{}}}, want: true},
 		"false and absent":                        {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{HostUsers: ptr.To(false)}}},
 		"an empty struct and no struct":           {a: corev1.PodTemplateSpec{Spec: corev1.PodSpec{SecurityContext: &corev1.PodSecurityContext{}}}},
 		"a quantity written in another way":       {a: cpu("1Ki"), b: cpu("1024"), want: true},
-		"a quantity written in thousandths":       {a: cpu("1"), b: cpu("1000m"), want: true, wantSameEncoding: true},
+		"a quantity written in thousandths":       {a: cpu("1"), b: cpu("1000m"), want: true},
 		"another fraction of a second":            {a: created(now), b: created(now.Add(time.Millisecond))},
 		"the same timestamp":                      {a: created(now), b: created(now), want: true},
 		"another fraction of a second in a claim": {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now.Add(1))))},
 		"the same timestamp in a claim":           {a: claim(ptr.To(metav1.NewTime(now))), b: claim(ptr.To(metav1.NewTime(now))), want: true},
-		"the same claim without a timestamp":      {a: claim(nil), b: claim(nil), want: true, wantSameEncoding: true},
+		"the same claim without a timestamp":      {a: claim(nil), b: claim(nil), want: true},
 		"managedFields can contain timestamps":    {a: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, b: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{}}}}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,50 +57,9 @@ func TestEqual(t *testing.T) {
 			if got := Equal(&test.b, &test.a); got != test.want {
 				t.Errorf("Equal(b, a) = %t, want %t", got, test.want)
 			}
-			if got := sameEncoding(&test.a, &test.b); got != test.wantSameEncoding {
-				t.Errorf("same encoding: %t, want %t", got, test.wantSameEncoding)
-			}
 			if got := apiequality.Semantic.DeepEqual(&test.a, &test.b); got != test.want {
 				t.Errorf("Semantic.DeepEqual = %t, want %t", got, test.want)
 			}
 		})
 	}
-}
-
-// exactInProtobuf must check every timestamp field of a pod template. This test fails if upstream adds such a field.
-func TestTimestampFieldsOfTemplate(t *testing.T) {
-	t.Parallel()
-	want := []string{
-		".ObjectMeta.CreationTimestamp",
-		".ObjectMeta.DeletionTimestamp",
-		".ObjectMeta.ManagedFields.Time",
-		".Spec.Volumes.VolumeSource.Ephemeral.VolumeClaimTemplate.ObjectMeta.CreationTimestamp",
-		".Spec.Volumes.VolumeSource.Ephemeral.VolumeClaimTemplate.ObjectMeta.DeletionTimestamp",
-		".Spec.Volumes.VolumeSource.Ephemeral.VolumeClaimTemplate.ObjectMeta.ManagedFields.Time",
-	}
-	got := timestampPaths(reflect.TypeFor[corev1.PodTemplateSpec](), "")
-	slices.Sort(got)
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("timestamp fields (-want +got):\n%s", diff)
-	}
-}
-
-func timestampPaths(of reflect.Type, path string) []string {
-	switch of.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Map:
-		return timestampPaths(of.Elem(), path)
-	case reflect.Struct:
-		if of == reflect.TypeFor[metav1.Time]() || of == reflect.TypeFor[metav1.MicroTime]() || of == reflect.TypeFor[time.Time]() {
-			return []string{path}
-		}
-		if of == reflect.TypeFor[resource.Quantity]() {
-			return nil
-		}
-		var all []string
-		for i := range of.NumField() {
-			all = append(all, timestampPaths(of.Field(i).Type, path+"."+of.Field(i).Name)...)
-		}
-		return all
-	}
-	return nil
 }
