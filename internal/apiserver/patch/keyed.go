@@ -57,7 +57,27 @@ func (e *CostEstimator) Keyed(object runtime.Object) (int, error) {
 	if sized, ok := object.(interface{ Size() int }); ok && sized.Size() <= MaxKeyed*minItemSize {
 		return sized.Size() / minItemSize, nil
 	}
+	if document, ok := object.(runtime.Unstructured); ok {
+		if items := countItems(document.UnstructuredContent()); items <= MaxKeyed {
+			return items, nil
+		}
+	}
 	return e.keyedAfterMerge(object, nil)
+}
+
+// countItems returns the total length of the lists and maps in a decoded JSON value.
+func countItems(value any) (items int) {
+	switch value := value.(type) {
+	case map[string]any:
+		for _, entry := range value {
+			items += 1 + countItems(entry)
+		}
+	case []any:
+		for _, item := range value {
+			items += 1 + countItems(item)
+		}
+	}
+	return items
 }
 
 // keyedAfterMerge returns what Keyed would return after a decoded apply configuration is merged into object. The configuration

@@ -29,7 +29,7 @@ const (
 	maxValueBytes = 256
 	// maxFieldsBytes is the size limit of an interned managedFields field set. Objects written by one controller often have equal
 	// sets.
-	maxFieldsBytes  = 4 << 10
+	maxFieldsBytes  = 16 << 10
 	generationBytes = 1 << 20
 	// entryOverhead approximates the fixed size of a pool entry, in bytes. For example, a map with one label takes 336 bytes.
 	entryOverhead = 300
