@@ -9,6 +9,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/generic"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/crdimport"
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/apply"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
@@ -36,7 +37,7 @@ func (c *Config) decorateStorage(d generic.StorageDecorator, hasWatchCache bool)
 	if c.projection.Decorate != nil {
 		d = c.projection.Decorate(d)
 	}
-	return d
+	return apply.WithoutNeedlessPruning(d)
 }
 
 // groupOptions is the RESTOptionsGetter of one API group. See handlers.StoreConfig for its other methods.

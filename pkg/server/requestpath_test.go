@@ -52,8 +52,8 @@ func TestRequestPath(t *testing.T) {
 			"endpoints/discovery.go", "endpoints/watch.go", "filters/streams.go", "filters/inflight.go",
 		},
 		Admission:        []string{"grants.lifetimePlugin", "upstream", "grantstate.Admission", "replacement.Guard"},
-		DaemonSetStorage: append([]string{"sharedwatch.Storage"}, guards...),
-		CSRStorage:       append([]string{"storage.nameTriggerStorage", "sharedwatch.Storage"}, guards...),
+		DaemonSetStorage: append([]string{"apply.applyStorage", "sharedwatch.Storage"}, guards...),
+		CSRStorage:       append([]string{"apply.applyStorage", "storage.nameTriggerStorage", "sharedwatch.Storage"}, guards...),
 	}
 	aggregated := requestPath{
 		Filters: []string{
@@ -64,13 +64,13 @@ func TestRequestPath(t *testing.T) {
 			"endpoints/discovery.go", "endpoints/watch.go", "filters/streams.go", "filters/inflight.go", "projection/shutdown.go", "projection/projection.go",
 		},
 		Admission:        []string{"projection.permissionCheck", "policyparams.prefetch", "upstream", "grantstate.Admission", "projection.verdict"},
-		DaemonSetStorage: append([]string{"projection.signingStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
-		CSRStorage:       append([]string{"storage.nameTriggerStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
+		DaemonSetStorage: append([]string{"apply.applyStorage", "projection.signingStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
+		CSRStorage:       append([]string{"apply.applyStorage", "storage.nameTriggerStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 	}
 	external := requestPath{
 		Filters:          slices.Insert(slices.Clone(standalone.Filters), slices.Index(standalone.Filters, "privileged/privileged.go"), "rollback/monitor.go"),
 		Admission:        standalone.Admission,
-		DaemonSetStorage: aggregated.DaemonSetStorage[1:],
+		DaemonSetStorage: slices.Delete(slices.Clone(aggregated.DaemonSetStorage), 1, 2),
 		CSRStorage:       aggregated.CSRStorage,
 	}
 	etcdURL := url.URL{Scheme: "http", Host: fmt.Sprint("127.0.0.1:", freePort(t))}

@@ -28,6 +28,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/documents"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/apply"
 	"github.com/pinnace-io/pinnace/internal/apiserver/listcache"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/quantities"
@@ -185,9 +186,16 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	group := i.groupVersion(a, gv, converter)
 	crds.Adapt(group)
 	i.prepareHandlers(a, group)
+	if a.ServedAsStored {
+		group.UnsafeConvertor = fieldmanager.HideFromPatches(group.UnsafeConvertor)
+		group.Admit = apply.Admission(group.Admit)
+	}
 	resources, err := i.installREST(group, i.server.Handler.GoRestfulContainer)
 	if err != nil {
 		return nil, err
+	}
+	if a.ServedAsStored {
+		shortenApplies(i.serviceOf(group), group)
 	}
 	crds.AdaptRoutes(i.server.Handler.GoRestfulContainer)
 	if err := i.adaptHandlerRoutes(a, group); err != nil {

@@ -21,9 +21,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/endpoints/filters"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -37,6 +38,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/apply"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/etcd"
@@ -47,11 +50,16 @@ import (
 )
 
 // serverPair runs two apps/v1 servers on the same storage. One has the routes from Install, and the other has the plain
-// k8s.io/apiserver routes. The patch cost and shared watch decorators of the storage do not affect the plain routes, because they
-// act on request context values that only the routes from Install set.
+// k8s.io/apiserver routes. The decorators of the storage do not affect the plain routes, because they act on request context
+// values that only the routes from Install set.
 type serverPair struct {
 	optimized, upstream *httptest.Server
 	storageWatches      atomic.Int32
+	admitted            admissionLog
+	// plainWith starts another server with the plain routes. The function can change the group, and must then install it.
+	plainWith func(func(group *genericapi.APIGroupVersion, install func() *restful.WebService)) *httptest.Server
+	// converter is the optimized server's.
+	converter managedfields.TypeConverter
 }
 
 type watchCounter struct {
@@ -76,7 +84,7 @@ func newServerPair(t *testing.T) *serverPair {
 	config := genericapiserver.NewConfig(s.Codecs)
 	config.ExternalAddress, config.LoopbackClientConfig = "localhost:443", &clientrest.Config{}
 	config.EffectiveVersion = compatibility.DefaultBuildEffectiveVersion()
-	config.AdmissionControl, config.Authorization.Authorizer = admission.NewChainHandler(), authorizerfactory.NewAlwaysAllowAuthorizer()
+	config.AdmissionControl, config.Authorization.Authorizer = &pair.admitted, authorizerfactory.NewAlwaysAllowAuthorizer()
 	openapi.Apply(config, s, served, standalone.Definitions)
 	options := genericoptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
 	options.DefaultStorageMediaType = runtime.ContentTypeProtobuf
@@ -85,7 +93,7 @@ func newServerPair(t *testing.T) *serverPair {
 	})
 	require.NoError(t, storage.Config{
 		Etcd: *options, Scheme: s, Served: served, Backend: backend,
-		Cached: storage.WithNameTrigger(storage.WithSharedWatches(patch.WithCostLimit(counted))),
+		Cached: apply.WithoutNeedlessPruning(storage.WithNameTrigger(storage.WithSharedWatches(patch.WithCostLimit(counted)))),
 	}.ApplyTo(config))
 	server, err := config.Complete(nil).New("test", genericapiserver.NewEmptyDelegate())
 	require.NoError(t, err)
@@ -112,12 +120,20 @@ func newServerPair(t *testing.T) *serverPair {
 	// The APIServingWithRoutine feature gate adds this filter, which must not end shared watches.
 	pair.optimized = serve(routine.WithRoutine(WithWatchRoutes(server.Handler.Director, routes), config.LongRunningFunc))
 
-	group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
-	group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor
-	container := restful.NewContainer()
-	_, _, err = group.InstallREST(container)
+	pair.converter, err = fieldmanager.NewTypeConverter(config.OpenAPIV3Config, s, []scheme.Served{api.Served}, patch.NewCostEstimator(nil))
 	require.NoError(t, err)
-	pair.upstream = serve(container)
+	pair.plainWith = func(change func(*genericapi.APIGroupVersion, func() *restful.WebService)) *httptest.Server {
+		group := installer{server: server, config: config, scheme: s}.groupVersion(api, api.As, applyconfigurations.NewTypeConverter(s.Scheme))
+		group.Serializer, group.UnsafeConvertor = s.Requests, s.UnsafeConvertor
+		container := restful.NewContainer()
+		change(group, func() *restful.WebService {
+			_, _, err := group.InstallREST(container)
+			require.NoError(t, err)
+			return container.RegisteredWebServices()[0]
+		})
+		return serve(container)
+	}
+	pair.upstream = pair.plainWith(func(_ *genericapi.APIGroupVersion, install func() *restful.WebService) { install() })
 	return pair
 }
 

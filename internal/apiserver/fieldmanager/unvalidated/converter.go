@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/changes"
 	"github.com/pinnace-io/pinnace/internal/kube/document"
 )
 
@@ -60,10 +61,12 @@ func (c *Converter) ObjectToTyped(object runtime.Object, options ...typed.Valida
 	if !known || !isTyped || !slices.Contains(options, typed.AllowDuplicates) {
 		return c.TypeConverter.ObjectToTyped(object, options...)
 	}
-	content, err := value.NewValueReflect(withoutManagedFields(object))
+	object = withoutManagedFields(object)
+	content, err := value.NewValueReflect(object)
 	if err != nil {
 		return nil, err
 	}
+	content = changes.Only(content, object)
 	return typed.AsTypedUnvalidated(content, empty.Schema(), empty.TypeRef()), nil //nolint:staticcheck // validation is still half the cost of tracking an update
 }
 
