@@ -239,7 +239,7 @@ bench-tool: build
 
 .PHONY: bench
 bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update the performance page (up to 22 minutes; needs Helm)
-	bin/bench aggregated --write=docs/reference/performance.md --readme=README.md
+	bin/bench requests --write=docs/reference/performance.md --readme=README.md
 	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
 
 .PHONY: bench-issuance

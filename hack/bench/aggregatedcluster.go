@@ -27,23 +27,21 @@ import (
 type chartCluster struct {
 	*hostCluster
 	helmFlags []string
-	apiServer int // the PID of kube-apiserver
 	replicas  []*server
 	// direct has an administrator's client for each replica.
 	direct []*client
 }
 
 // start returns when kube-apiserver is routed to the last replica. The caller must call stop, even after an error.
-func (c *chartCluster) start(ctx context.Context, binary string, extraArgs []string) error {
+func (c *chartCluster) start(ctx context.Context, binary string) error {
 	manifests := filepath.Join(filepath.Dir(c.kubeconfig), "chart.yaml")
 	if err := renderChart(ctx, manifests, c.helmFlags...); err != nil {
 		return err
 	}
-	c.cluster.Durable = true
+	c.cluster.Durable, c.cluster.Args = true, []string{allowPrivileged}
 	if err := c.startWith(ctx, "--filename="+manifests, "--filename=hack/bench/testdata/aggregateduser.yaml"); err != nil {
 		return err
 	}
-	c.apiServer = c.cluster.Processes()[1] // etcd is the first
 	err := c.cluster.StartControllerManager(ctx, "--kube-api-qps=1000000", "--kube-api-burst=1000000",
 		"--controllers=csrapproving,csrsigning,csrcleaner")
 	if err != nil {
@@ -59,7 +57,7 @@ func (c *chartCluster) start(ctx context.Context, binary string, extraArgs []str
 	}
 	var port int
 	for range *deployment.Spec.Replicas {
-		if port, err = c.startReplica(ctx, binary, slices.Concat(args, extraArgs)); err != nil {
+		if port, err = c.startReplica(ctx, binary, args); err != nil {
 			return err
 		}
 	}
@@ -90,7 +88,7 @@ func (c *chartCluster) localArgs(ctx context.Context, podArgs []string) ([]strin
 		return slices.Contains([]string{"--etcd-servers", "--etcd-cafile", "--etcd-certfile", "--etcd-keyfile", "--signers-config"}, name)
 	})
 	args = append(args, "--etcd-servers="+c.etcd.EtcdEndpoint(), "--signers-config="+path, "--kubeconfig="+c.kubeconfig,
-		"--bind-address=127.0.0.1", "--shutdown-delay-duration=0")
+		"--bind-address=127.0.0.1", "--shutdown-delay-duration=0", "--profiling", allowPrivileged)
 	return args, os.WriteFile(path, []byte(signers.Data["signers.yaml"]), 0o600)
 }
 
@@ -130,17 +128,6 @@ func (c *chartCluster) awaitReplica(ctx context.Context, port int) error {
 	}
 	c.direct = append(c.direct, direct)
 	return direct.await(ctx, "/readyz")
-}
-
-func (c *chartCluster) replicaProcesses() (ids []int) {
-	for _, replica := range c.replicas {
-		ids = append(ids, replica.processes...)
-	}
-	return ids
-}
-
-func (c *chartCluster) processes() []int {
-	return slices.Concat(c.cluster.Processes(), c.etcd.Processes(), c.replicaProcesses())
 }
 
 func (c *chartCluster) stop(ctx context.Context) (err error) {

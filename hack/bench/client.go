@@ -122,16 +122,21 @@ func readUntil(body io.Reader, text string) error {
 
 // closedLoop sends all requests, and stops at the first error. Each worker waits for a response before it sends its next request.
 func (c *client) closedLoop(ctx context.Context, workers int, requests []request) error {
+	return inParallel(ctx, workers, len(requests), func(ctx context.Context, i int) error { return c.do(ctx, requests[i]) })
+}
+
+// inParallel calls work for each number below n, from several workers, and stops at the first error.
+func inParallel(ctx context.Context, workers, n int, work func(ctx context.Context, i int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	var next atomic.Int64
 	for range workers {
 		group.Go(func() error {
 			for {
 				i := int(next.Add(1)) - 1
-				if i >= len(requests) {
+				if i >= n {
 					return nil
 				}
-				if err := c.do(ctx, requests[i]); err != nil {
+				if err := work(ctx, i); err != nil {
 					return err
 				}
 			}

@@ -186,6 +186,10 @@ func (out *result) confidenceWarning(r run) string {
 	if out.rounds < r.minRounds || r.share < 1 {
 		reasons = append(reasons, "the run was shortened")
 	}
+	return lowConfidence(reasons)
+}
+
+func lowConfidence(reasons []string) string {
 	if len(reasons) == 0 {
 		return ""
 	}

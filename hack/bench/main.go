@@ -59,7 +59,6 @@ func main() {
 func commands() map[string]func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
 		"acme":          measureACME,
-		"aggregated":    measureAggregated,
 		"allocs":        verifyAllocs,
 		"crd":           compareWithCRD,
 		"device":        measureDevice,
@@ -74,6 +73,7 @@ func commands() map[string]func(ctx context.Context, args []string) error {
 		"pgo":           recordPGO,
 		"profile":       profileIssuance,
 		"records":       measureRecords,
+		"requests":      measureRequests,
 		"revocation":    measureRevocation,
 		"sample":        compareWithSample,
 		"summary":       summarize,
@@ -213,7 +213,7 @@ func dataDir() (dir string, remove func() error, err error) {
 }
 
 func resultPath(command, extension string) string {
-	return filepath.Join("bin", strings.ReplaceAll(strings.TrimPrefix(command, "make "), " ", "-")+extension)
+	return filepath.Join("bin", strings.NewReplacer(" --mode=", "-", " ", "-").Replace(strings.TrimPrefix(command, "make "))+extension)
 }
 
 func saveReport(command, report string) error {

@@ -11,17 +11,16 @@ import (
 )
 
 const (
-	aggregatedClients = 16
 	// latencyRequests is the number of requests that are sent one at a time.
 	latencyRequests = 25
 	listRequests    = 32
 )
 
-// aggregatedCost holds the figures of one request, in milliseconds. All but latency are CPU times.
-type aggregatedCost struct{ total, apiServer, replicas, latency float64 }
+// requestCost holds the figures of one request, in milliseconds. All but latency are CPU times.
+type requestCost struct{ total, apiServer, replicas, latency float64 }
 
-// aggregatedSamples holds a cost for each round, by the name of the row.
-type aggregatedSamples map[string][]aggregatedCost
+// costSamples holds a cost for each round, by the name of the row.
+type costSamples map[string][]requestCost
 
 // meter measures what one user's requests cost kube-apiserver and the servers behind it.
 type meter struct {
@@ -30,13 +29,13 @@ type meter struct {
 	processes []int
 	apiServer int
 	replicas  []int
-	samples   aggregatedSamples
+	samples   costSamples
 }
 
 // send records the latency of the first latencyRequests requests, and the CPU time of the others.
 func (m *meter) send(ctx context.Context, row string, requests []request) error {
 	single, concurrent := requests[:latencyRequests], requests[latencyRequests:]
-	cost, err := m.cost(len(concurrent), func() error { return m.user.closedLoop(ctx, aggregatedClients, concurrent) })
+	cost, err := m.cost(len(concurrent), func() error { return m.user.closedLoop(ctx, concurrentClients, concurrent) })
 	if err != nil {
 		return err
 	}
@@ -52,25 +51,25 @@ func (m *meter) send(ctx context.Context, row string, requests []request) error 
 	return nil
 }
 
-func (m *meter) record(row string, cost aggregatedCost, took []time.Duration) {
+func (m *meter) record(row string, cost requestCost, took []time.Duration) {
 	cost.latency, _ = percentiles(took)
 	m.samples[row] = append(m.samples[row], cost)
 }
 
 // cost returns the CPU times of each of the n requests that send makes.
-func (m *meter) cost(n int, send func() error) (aggregatedCost, error) {
+func (m *meter) cost(n int, send func() error) (requestCost, error) {
 	before, err := m.used()
 	if err != nil {
-		return aggregatedCost{}, err
+		return requestCost{}, err
 	}
 	if err := send(); err != nil {
-		return aggregatedCost{}, err
+		return requestCost{}, err
 	}
-	if err := m.awaitBackgroundWork(); err != nil {
-		return aggregatedCost{}, err
+	if err := awaitBackgroundWork(m.processes); err != nil {
+		return requestCost{}, err
 	}
 	after, err := m.used()
-	return aggregatedCost{
+	return requestCost{
 		total:     (after.total - before.total) / float64(n),
 		apiServer: (after.apiServer - before.apiServer) / float64(n),
 		replicas:  (after.replicas - before.replicas) / float64(n),
@@ -78,7 +77,7 @@ func (m *meter) cost(n int, send func() error) (aggregatedCost, error) {
 }
 
 // awaitBackgroundWork waits for work that follows the responses, such as writing Events or copies. It would otherwise count for the next row.
-func (m *meter) awaitBackgroundWork() error {
+func awaitBackgroundWork(processes []int) error {
 	const (
 		period = 250 * time.Millisecond
 		// A controller that waits for its rate limit uses more than this in a period.
@@ -87,7 +86,7 @@ func (m *meter) awaitBackgroundWork() error {
 	)
 	var last time.Duration
 	for range limit / period {
-		used, err := cpuTime(m.processes)
+		used, err := cpuTime(processes)
 		if err != nil || used-last < idle {
 			return err
 		}
@@ -97,10 +96,10 @@ func (m *meter) awaitBackgroundWork() error {
 	return fmt.Errorf("the servers are still busy %v after the last response", limit)
 }
 
-func (m *meter) used() (aggregatedCost, error) {
+func (m *meter) used() (requestCost, error) {
 	total, totalErr := cpuTime(m.processes)
 	apiServer, apiServerErr := cpuTime([]int{m.apiServer})
 	replicas, replicasErr := cpuTime(m.replicas)
-	return aggregatedCost{total: total.Seconds() * 1e3, apiServer: apiServer.Seconds() * 1e3, replicas: replicas.Seconds() * 1e3},
+	return requestCost{total: total.Seconds() * 1e3, apiServer: apiServer.Seconds() * 1e3, replicas: replicas.Seconds() * 1e3},
 		errors.Join(totalErr, apiServerErr, replicasErr)
 }

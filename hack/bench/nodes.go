@@ -35,14 +35,19 @@ func (a *nodeRequests) get(first, n int) ([]nodeRequest, error) {
 			return nil, err
 		}
 		name := fmt.Sprintf("node-%07d", len(a.created))
-		subject := pkix.Name{CommonName: "system:node:" + name, Organization: []string{"system:nodes"}}
-		der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: subject}, key)
+		node := nodeRequest{name: name, commonName: "system:node:" + name, key: &key.PublicKey}
+		der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: node.subject()}, key)
 		if err != nil {
 			return nil, err
 		}
-		a.created = append(a.created, nodeRequest{name, subject.CommonName, &key.PublicKey, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})})
+		node.request = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der})
+		a.created = append(a.created, node)
 	}
 	return a.created[first : first+n], nil
+}
+
+func (a nodeRequest) subject() pkix.Name {
+	return pkix.Name{CommonName: a.commonName, Organization: []string{"system:nodes"}}
 }
 
 // check returns an error unless chain starts with a certificate for the node's name and key.

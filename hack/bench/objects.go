@@ -91,7 +91,8 @@ func setupRequests() []request {
 		{"apiGroups": ["existing.bench.example", "ordinary.bench.example"], "resources": ["webapps"], "verbs": ["*"]}]}`)
 	post(rbac+"clusterrolebindings", fmt.Sprintf(`{"metadata": {"name": "bench"},
 		"roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "bench"},
-		"subjects": [{"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": %q}]}`, userName))
+		"subjects": [{"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": %q},
+			{"apiGroup": "rbac.authorization.k8s.io", "kind": "Group", "name": %q}]}`, userName, userGroup))
 	return all
 }
 

@@ -4,15 +4,12 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/google/pprof/profile"
 )
@@ -38,8 +35,7 @@ func recordPGO(ctx context.Context, args []string) (err error) {
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 
-	single := slices.Concat(selectWorkloads(func(name string) bool { return slices.Contains(singleObjectWorkloads(), name) })...)
-	requests, err := profileWorkloads(ctx, pinnace("requests", *binary), dir, *share, single)
+	requests, err := profileWorkloads(ctx, pinnace("requests", *binary), dir, *share, requestWorkloads())
 	if err != nil {
 		return err
 	}
@@ -75,34 +71,15 @@ func profileWorkloads(ctx context.Context, c contender, dir string, share float6
 	}
 	defer func() { err = errors.Join(err, s.close(ctx)) }()
 	s.skipLatency = true
-	done := make(chan error, 1)
-	go func() {
-		var err error
+	return profileDuring(ctx, s.admin, func() error {
 		for _, w := range workloads {
 			fmt.Printf("profiling %s: %s\n", c.name, w.name)
-			if err = w.run(ctx, s); err != nil {
-				break
+			if err := w.run(ctx, s); err != nil {
+				return err
 			}
 		}
-		done <- err
-	}()
-	// The server needs a profile's duration in advance, so request short ones until the workloads end.
-	var parts []*profile.Profile
-	for len(parts) == 0 || len(done) == 0 {
-		data, err := s.admin.read(ctx, request{method: http.MethodGet, path: "/debug/pprof/profile?seconds=5"})
-		if err != nil {
-			return nil, errors.Join(err, <-done)
-		}
-		part, err := profile.ParseData(data)
-		if err != nil {
-			return nil, errors.Join(err, <-done)
-		}
-		parts = append(parts, part)
-	}
-	if err := <-done; err != nil {
-		return nil, err
-	}
-	return profile.Merge(parts)
+		return nil
+	})
 }
 
 // trimProfile keeps what the compiler reads: the names and lines of the two innermost frames of each sample. It modifies p.
@@ -118,13 +95,4 @@ func trimProfile(p *profile.Profile) *profile.Profile {
 	}
 	p.Mapping = nil
 	return p.Compact()
-}
-
-func writeProfile(path string, p *profile.Profile) error {
-	var encoded bytes.Buffer
-	if err := p.Write(&encoded); err != nil {
-		return err
-	}
-	fmt.Println("writing", path)
-	return os.WriteFile(path, encoded.Bytes(), 0o644)
 }

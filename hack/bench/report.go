@@ -147,3 +147,11 @@ func metOrMissed(met bool) string {
 	}
 	return "**missed**"
 }
+
+// targetCell compares a ratio with a target, which is 0 if the row has none.
+func targetCell(ratio, target float64) string {
+	if target == 0 {
+		return ""
+	}
+	return digits(target) + ": " + metOrMissed(ratio <= target)
+}

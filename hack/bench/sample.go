@@ -85,24 +85,30 @@ func (r sampleRun) runRounds(ctx context.Context, servers ...*wardleServer) erro
 // profile records lists first, because the creates add objects.
 func (r sampleRun) profile(ctx context.Context, s *wardleServer) error {
 	profile := func(name string, workers int, requests func() []request) error {
-		return profileServers(ctx, "sample-"+name, map[string]*client{s.service: s.direct}, r.profileSeconds, func() error {
-			return s.user.closedLoop(ctx, workers, requests())
+		end := time.Now().Add(time.Duration(r.profileSeconds) * time.Second)
+		return writeProfileDuring(ctx, "bin/sample-"+name+"-"+s.service+".pprof", s.direct, func() (err error) {
+			for err == nil && time.Now().Before(end) {
+				err = s.user.closedLoop(ctx, workers, requests())
+			}
+			return err
 		})
 	}
 	return errors.Join(
 		profile("list-"+newerWardle, 1, func() []request { return s.lists(newerWardle) }),
 		profile("list-"+olderWardle, 1, func() []request { return s.lists(olderWardle) }),
-		profile("create", aggregatedClients, func() []request { return s.newRequests(flundersPerRound)[rowCreateFlunder] }))
+		profile("create", concurrentClients, func() []request { return s.newRequests(flundersPerRound)[rowCreateFlunder] }))
 }
 
 func sampleRows(sample, pinnace *wardleServer) [][]string {
 	targets := map[string]float64{rowCreateFlunder: 0.8, rowListNewer: 0.6, rowListOlder: 0.6}
-	result := aggregatedResult{baseline: sample.samples, pinnace: pinnace.samples}
 	rows := [][]string{{"Measurement", "sample-apiserver", "Pinnace", "Ratio", "Target"}, nil}
 	for _, row := range flunderRows() {
-		ratios := result.ratios(row)
+		var ratios []float64
+		for round, cost := range pinnace.samples[row] {
+			ratios = append(ratios, cost.total/sample.samples[row][round].total)
+		}
 		rows = append(rows, []string{row + " (ms)", medianTotal(sample.samples[row]), medianTotal(pinnace.samples[row]),
-			medianAndRange(ratios, 1), targetCell(ratios, targets[row])})
+			medianAndRange(ratios, 1), targetCell(median(ratios), targets[row])})
 	}
 	inMiB := func(name string, sample, pinnace float64) []string {
 		return []string{name + " (MiB)", digits(sample / (1 << 20)), digits(pinnace / (1 << 20)), digits(pinnace / sample), ""}
@@ -113,7 +119,7 @@ func sampleRows(sample, pinnace *wardleServer) [][]string {
 		inMiB("Binary", sample.binarySize, pinnace.binarySize))
 }
 
-func medianTotal(costs []aggregatedCost) string {
+func medianTotal(costs []requestCost) string {
 	var totals []float64
 	for _, cost := range costs {
 		totals = append(totals, cost.total)

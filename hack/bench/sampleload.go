@@ -17,6 +17,8 @@ import (
 const (
 	rowCreateFlunder = "Create"
 	rowApplyFlunder  = "Apply"
+	rowGet           = "Get"
+	rowDelete        = "Delete"
 	rowListNewer     = "List of 1,200, " + newerWardle
 	rowListOlder     = "List of 1,200, " + olderWardle
 
@@ -85,11 +87,11 @@ func (s *wardleServer) warmUp(ctx context.Context) error {
 	for i := range creates {
 		creates[i] = listed.create(i)
 	}
-	if err := s.user.closedLoop(ctx, aggregatedClients, creates); err != nil {
+	if err := s.user.closedLoop(ctx, concurrentClients, creates); err != nil {
 		return err
 	}
 	defer clear(s.samples)
-	return errors.Join(s.send(ctx, s.newRequests(aggregatedClients)), s.checkRules(ctx))
+	return errors.Join(s.send(ctx, s.newRequests(concurrentClients)), s.checkRules(ctx))
 }
 
 // checkRules fails if a server skips the validation or the conversion that the other does.

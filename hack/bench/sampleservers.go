@@ -109,7 +109,7 @@ func (c *wardleCluster) connect(s *wardleServer, process *server, host string, p
 		processes: slices.Concat(c.cluster.Processes(), c.etcd.Processes(), process.processes),
 		apiServer: c.cluster.Processes()[1], // etcd is the first
 		replicas:  process.processes,
-		samples:   aggregatedSamples{},
+		samples:   costSamples{},
 	}
 	s.direct, adminErr = newClient(admin)
 	s.user, userErr = newClient(user)

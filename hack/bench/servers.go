@@ -43,9 +43,12 @@ type server struct {
 	close   func(context.Context) error
 }
 
+// allowPrivileged is the flag that the realistic DaemonSet needs.
+const allowPrivileged = "--allow-privileged=true"
+
 func kubeAPIServer(assets string) contender {
 	return contender{"kube-apiserver + etcd", func(ctx context.Context, dir string) (*server, error) {
-		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true}
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Args: []string{allowPrivileged}}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
@@ -54,7 +57,9 @@ func kubeAPIServer(assets string) contender {
 }
 
 func pinnace(name, program string) contender {
-	return contender{name, func(ctx context.Context, dir string) (*server, error) { return startPinnace(ctx, program, dir) }}
+	return contender{name, func(ctx context.Context, dir string) (*server, error) {
+		return startPinnace(ctx, program, dir, allowPrivileged)
+	}}
 }
 
 func pinnaceAndEtcd(name, program, assets string) contender {

@@ -91,6 +91,8 @@ type session struct {
 	// The user client has only the RBAC role that the workloads need. The admin client is in system:masters, and is used for setup
 	// and metrics.
 	user, admin *client
+	// side sends the requests of operations.
+	side *side
 
 	workload string
 	measured map[point]float64
@@ -121,6 +123,9 @@ func (s *session) connect() (err error) {
 		return err
 	}
 	if s.admin, err = s.newClient("admin", "system:masters"); err != nil {
+		return err
+	}
+	if s.side, err = newSide(nativeGroups(), s.server.user); err != nil {
 		return err
 	}
 	s.user, err = s.newClient(userName)
@@ -170,6 +175,9 @@ func (s *session) close(ctx context.Context) error {
 		if c != nil {
 			c.close()
 		}
+	}
+	if s.side != nil {
+		s.side.close()
 	}
 	return s.server.close(context.WithoutCancel(ctx))
 }

@@ -21,29 +21,11 @@ func lastColumn(table string) (cells []string) {
 	return cells
 }
 
-func TestAggregatedTargets(t *testing.T) {
-	out := aggregatedResult{baseline: aggregatedSamples{}, pinnace: aggregatedSamples{}}
-	for row, factor := range map[string]float64{rowCreate: 1.2, rowStatus: 1.3, rowApply: 1, rowGet: 2, rowList: 0.5, rowDelete: 2, rowCertificate: 3} {
-		out.baseline[row] = []aggregatedCost{{total: 1}, {total: 2}, {total: 1}}
-		out.pinnace[row] = []aggregatedCost{{total: factor}, {total: 2 * factor}, {total: 100}}
-	}
-	want := []string{"1.20: met", "1.20: **missed**", "1.20: met", "2.40: met", "1.70: **missed**", "1.00: **missed**"}
-	if diff := cmp.Diff(want, lastColumn(markdown(out.rows()))); diff != "" {
-		t.Errorf("targets (-want +got):\n%s", diff)
-	}
-	if got := lastColumn(markdown(withoutLastColumn(out.rows())))[0]; !strings.HasPrefix(got, "1.20 (") {
-		t.Errorf("the page's first row ends with %q, want the ratio", got)
-	}
-	if diff := cmp.Diff([]string{"1.00 to 2.00", "3.00"}, lastColumn(out.headline())); diff != "" {
-		t.Errorf("headline (-want +got):\n%s", diff)
-	}
-}
-
 func TestSampleRatiosAndTargets(t *testing.T) {
 	server := func(total, bytes float64) *wardleServer {
-		s := &wardleServer{meter: &meter{samples: aggregatedSamples{}}, idleMemory: bytes, memory: []float64{bytes}, binarySize: bytes}
+		s := &wardleServer{meter: &meter{samples: costSamples{}}, idleMemory: bytes, memory: []float64{bytes}, binarySize: bytes}
 		for _, row := range flunderRows() {
-			s.samples[row] = []aggregatedCost{{total: total}}
+			s.samples[row] = []requestCost{{total: total}}
 		}
 		return s
 	}

@@ -1,0 +1,115 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"net/http"
+	"slices"
+)
+
+// A subject is the kind of object that an operation is about.
+type subject string
+
+const (
+	realistic subject = "Realistic DaemonSet"
+	small     subject = "Small DaemonSet"
+	csr       subject = "CSR"
+)
+
+// An operation is a row of the request tables: one request, as a particular client sends it.
+type operation struct {
+	subject subject
+	verb    string
+	// blocks is the length of a full run. Cheap requests need more blocks for the same precision.
+	blocks int
+	// after is the operation that an object must have had before. If it is nil, each request gets a new object.
+	after *operation
+	// repeats is set if an object can get the request again. All blocks then use the same objects.
+	repeats bool
+	targets targets
+
+	encode func(*object) (request, error)
+	// prepare and exchange are optional. They create further objects, and replace the sending of a single request.
+	prepare  func(context.Context, *side) error
+	exchange func(context.Context, *client, *object, request) ([]byte, error)
+}
+
+// targets holds the highest ratio of CPU time that we aim for in each mode, or 0 for none.
+type targets struct{ standalone, aggregated float64 }
+
+func (op *operation) name() string { return string(op.subject) + ": " + op.verb }
+
+// operations returns the requests of both modes. An operation follows the one that provides its objects.
+func operations() []*operation {
+	return slices.Concat(csrOperations(), daemonSetOperations(small), daemonSetOperations(realistic))
+}
+
+func daemonSetOperations(size subject) []*operation {
+	create := &operation{verb: "create", blocks: 24, encode: createDaemonSet}
+	apply := &operation{verb: "apply, new", blocks: 12, encode: applyDaemonSet, targets: targets{0.6, 0}}
+	// A running DaemonSet has a status, and so a second field manager.
+	running := &operation{subject: size, verb: "first status", after: apply, encode: updateDaemonSetStatus}
+	repeated := func(verb string, blocks int, encode func(*object) (request, error), t targets) *operation {
+		return &operation{verb: verb, blocks: blocks, after: running, repeats: true, encode: encode, targets: t}
+	}
+	all := []*operation{
+		create,
+		apply,
+		repeated("apply, unchanged", 10, applyDaemonSet, targets{0.6, 1}),
+		repeated("apply, new image", 10, applyImage, targets{0.6, 1}),
+		repeated("status, protobuf", 12, updateDaemonSetStatus, targets{0.5, 1}),
+		repeated("update, protobuf", 12, updateImage, targets{0.5, 1}),
+		repeated("strategic merge patch", 12, patchImage, targets{0.5, 1}),
+		repeated("get, protobuf", 64, get(protobufType), targets{}),
+		repeated("get, JSON", 64, get(jsonType), targets{}),
+		{verb: "delete", blocks: create.blocks, after: create, encode: remove},
+	}
+	for _, op := range all {
+		op.subject = size
+		if size == small {
+			op.blocks, op.targets = max(op.blocks, min(2*op.blocks, 40)), targets{}
+		}
+		if op.targets.standalone == 0 {
+			op.targets.standalone = 1
+		}
+	}
+	return all
+}
+
+func csrOperations() (all []*operation) {
+	var previous *operation
+	add := func(verb string, encode func(*object) (request, error)) {
+		previous = &operation{subject: csr, verb: verb, blocks: 36, after: previous, encode: encode, targets: targets{1, 3}}
+		all = append(all, previous)
+	}
+	add("create", createCSR)
+	add("approve", approveCSR)
+	add("store its certificate", storeCertificate)
+	add("delete", remove)
+	return all
+}
+
+// clusterOperations returns the rows that only aggregated mode has. Standalone mode has its own benchmarks for lists and issuance.
+func clusterOperations() []*operation {
+	const listed = 500
+	sets := func(s *side) collection {
+		return collection{s.groups.daemonSets("listed"), "ds", func(name string, _ int, tag string) []byte {
+			return s.manifest(small, name, tag)
+		}}
+	}
+	return []*operation{
+		{subject: small, verb: "list of 500, JSON", blocks: 3,
+			prepare: func(ctx context.Context, s *side) error {
+				creates := make([]request, listed)
+				for i := range creates {
+					creates[i] = sets(s).create(i)
+				}
+				return s.users[0].closedLoop(ctx, concurrentClients, creates)
+			},
+			encode:   func(o *object) (request, error) { return request{method: http.MethodGet, path: sets(o.side).path}, nil },
+			exchange: func(ctx context.Context, c *client, _ *object, r request) ([]byte, error) { return nil, c.do(ctx, r) }},
+		{subject: csr, verb: "from creation to certificate", blocks: 8, targets: targets{0, 3}, encode: createNodeCSR, exchange: awaitCertificate},
+	}
+}

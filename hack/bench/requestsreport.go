@@ -1,0 +1,108 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"slices"
+)
+
+// A baseline is what Pinnace is compared with. It determines the targets.
+type baseline int
+
+const (
+	againstKubernetes baseline = iota
+	againstAnotherBinary
+	againstItself
+)
+
+// maxNoise is how far the ratio of a binary to itself may be from 1.
+const maxNoise = 0.05
+
+func baselineOf(binary, before string) (baseline, error) {
+	first, firstErr := os.ReadFile(binary)
+	second, secondErr := os.ReadFile(before)
+	if err := errors.Join(firstErr, secondErr); err != nil || !bytes.Equal(first, second) {
+		return againstAnotherBinary, err
+	}
+	return againstItself, nil
+}
+
+// requestsResult holds the measurements of one mode.
+type requestsResult struct {
+	mode        mode
+	baseline    baseline
+	names       [2]string
+	comparisons []comparison
+	build       string
+	// doubts holds the reasons for low confidence.
+	doubts []string
+}
+
+// rows returns a table whose last column has the targets.
+func (r requestsResult) rows() [][]string {
+	header := []string{"Request", "Requests", r.names[0] + " (ms)", r.names[1] + " (ms)", "Ratio"}
+	if r.mode == aggregatedMode {
+		header = append(header, "In kube-apiserver (ms)", "In the replicas (ms)", "Latency, "+r.names[0]+" (ms)", "Latency, "+r.names[1]+" (ms)")
+	}
+	header = append(header, "Target")
+	rows := [][]string{header, nil}
+	for _, of := range []subject{realistic, small, csr} {
+		for i, c := range r.about(of) {
+			if i == 0 {
+				rows = append(rows, append([]string{"**" + string(of) + "**"}, make([]string, len(header)-1)...))
+			}
+			base, cost := c.costs[0], c.costs[1]
+			row := []string{c.op.verb, fmt.Sprint(c.requests), digits(base.total), digits(cost.total), digits(c.ratio())}
+			if r.mode == aggregatedMode {
+				row = append(row, digits(cost.apiServer), digits(cost.replicas), digits(base.latency), digits(cost.latency))
+			}
+			rows = append(rows, append(row, r.target(c)))
+		}
+	}
+	return rows
+}
+
+func (r requestsResult) about(of subject) []comparison {
+	return slices.DeleteFunc(slices.Clone(r.comparisons), func(c comparison) bool { return c.op.subject != of })
+}
+
+func (r requestsResult) target(c comparison) string {
+	switch {
+	case r.baseline == againstItself:
+		return fmt.Sprintf("1 ± %g%%: %s", 100*maxNoise, metOrMissed(math.Abs(c.ratio()-1) <= maxNoise))
+	case r.baseline == againstAnotherBinary:
+		return ""
+	case r.mode == aggregatedMode:
+		return targetCell(c.ratio(), c.op.targets.aggregated)
+	}
+	return targetCell(c.ratio(), c.op.targets.standalone)
+}
+
+// extremes returns the comparisons with the lowest and the highest ratio.
+func (r requestsResult) extremes(of subject) (best, worst comparison) {
+	byRatio := func(a, b comparison) int { return cmp.Compare(a.ratio(), b.ratio()) }
+	return slices.MinFunc(r.about(of), byRatio), slices.MaxFunc(r.about(of), byRatio)
+}
+
+// requestsHeadline returns the README's table.
+func requestsHeadline(standalone, aggregated requestsResult) string {
+	rows := [][]string{{"CPU time per request", "Standalone, to kube-apiserver + etcd", "Aggregated, to native kinds"}, nil}
+	for _, of := range []subject{realistic, csr} {
+		span, highest := []string{string(of)}, []string{"Its worst request"}
+		for _, r := range []requestsResult{standalone, aggregated} {
+			best, worst := r.extremes(of)
+			span, highest = append(span, digits(best.ratio())+" to "+digits(worst.ratio())), append(highest, worst.op.verb)
+		}
+		rows = append(rows, span, highest)
+	}
+	doubts := slices.Concat(standalone.doubts, aggregated.doubts)
+	slices.Sort(doubts)
+	return markdown(rows) + lowConfidence(slices.Compact(doubts))
+}
