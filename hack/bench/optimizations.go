@@ -25,8 +25,12 @@ func optimizations() []optimization {
 			"i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), memory.CacheSize(listcache.DefaultSize))",
 			"i.codecs = listcache.Codecs{NegotiatedSerializer: i.scheme.Requests}"},
 		{"Shared watches", "internal/apiserver/storage/decorator.go", "return sharedwatch.NewStorage(s, args.Config.GroupResource, args.New)", "return s"},
-		{"Non-validating type converter", "internal/apiserver/fieldmanager/typeconverter.go",
-			"return sizeLimitedConverter{fast, costs}, nil", "return sizeLimitedConverter{converter, costs}, nil"},
+		{"Non-validating type converter", "internal/apiserver/fieldmanager/unvalidated/converter.go",
+			"return typed.AsTypedUnvalidated(content, empty.Schema(), empty.TypeRef()), nil", "return typed.AsTyped(content, empty.Schema(), empty.TypeRef(), options...)"},
+		{"Comparing only changes", "internal/apiserver/fieldmanager/unvalidated/converter.go", "content = changes.Only(content, object)", ""},
+		{"Patches without managedFields", "internal/apiserver/endpoints/installer.go", "group.UnsafeConvertor = fieldmanager.HideFromPatches(group.UnsafeConvertor)", ""},
+		{"One YAML parse", "internal/apiserver/fieldmanager/apply/endpoint.go", `query.Set("fieldValidation", metav1.FieldValidationIgnore)`, ""},
+		{"No needless pruning", "internal/apiserver/fieldmanager/apply/storage.go", "r.hideKeptFields(document.ObjectMeta(stored))", ""},
 		{"Interning", "internal/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
@@ -37,7 +41,9 @@ func optimizations() []optimization {
 // trial is a workload, and the names of the optimizations that it is meant to show.
 type trial struct {
 	name string
-	run  func(context.Context, *session) error
+	// Either run or op is set.
+	run func(context.Context, *session) error
+	op  *operation
 	// server returns the contender that runs a program.
 	server func(name, program string) contender
 	shows  []string
@@ -74,16 +80,19 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 		return issueThroughCSRs(nodes, 16)(ctx, s)
 	}
 	return []trial{
-		{"30 informers start, protobuf", informersStart(protobufType), pinnace, []string{"List cache"}},
-		{"30 informers start, JSON", informersStart(jsonType), pinnace, []string{"List cache"}},
-		{"Clients poll, protobuf", clientsPoll, pinnace, []string{"List cache"}},
-		{"200 informers follow changes", informersFollow, pinnace, []string{"List cache", "Shared watches"}},
-		{"Controllers write DaemonSets", controllersWrite, pinnace, []string{"Non-validating type converter"}},
-		{"Issuing to 16 clients", issueThroughCSRs(nodes, 16), issuing, []string{"In-process requests"}},
-		{"Issuing to 256 clients", issueThroughCSRs(nodes, 256), issuing, []string{"In-process requests"}},
-		{"Issuing beside 30,000 issued CSRs", issueWhenIdle, filled(from.issued, 30_000, csrKeys, recordKeys), []string{"Interning"}},
-		{"Issuing beside 30,000 pending CSRs", issueWhenIdle, filled(from.pending, 30_000, csrKeys), []string{"Interning"}},
-		{"Listing 200,000 records", listRecords, filled(from.issued, 200_000, recordKeys), []string{"Derived page counts"}},
+		requestTrial("status, protobuf", "Non-validating type converter", "Comparing only changes", "Interning"),
+		requestTrial("strategic merge patch", "Patches without managedFields"),
+		requestTrial("apply, new", "One YAML parse"),
+		requestTrial("apply, new image", "One YAML parse", "No needless pruning"),
+		{name: "30 informers start, protobuf", run: informersStart(protobufType), server: pinnace, shows: []string{"List cache"}},
+		{name: "30 informers start, JSON", run: informersStart(jsonType), server: pinnace, shows: []string{"List cache"}},
+		{name: "Clients poll, protobuf", run: clientsPoll, server: pinnace, shows: []string{"List cache"}},
+		{name: "200 informers follow changes", run: informersFollow, server: pinnace, shows: []string{"List cache", "Shared watches"}},
+		{name: "Issuing to 16 clients", run: issueThroughCSRs(nodes, 16), server: issuing, shows: []string{"In-process requests"}},
+		{name: "Issuing to 256 clients", run: issueThroughCSRs(nodes, 256), server: issuing, shows: []string{"In-process requests"}},
+		{name: "Issuing beside 30,000 issued CSRs", run: issueWhenIdle, server: filled(from.issued, 30_000, csrKeys, recordKeys), shows: []string{"Interning"}},
+		{name: "Issuing beside 30,000 pending CSRs", run: issueWhenIdle, server: filled(from.pending, 30_000, csrKeys), shows: []string{"Interning"}},
+		{name: "Listing 200,000 records", run: listRecords, server: filled(from.issued, 200_000, recordKeys), shows: []string{"Derived page counts"}},
 	}
 }
 
@@ -147,31 +156,33 @@ func (r *run) measureTrials(ctx context.Context, server string, only *regexp.Reg
 	rows := [][]string{{"Optimization", "Workload", "CPU time saved (%)", "Memory saved (%)"}, nil}
 	warning := ""
 	for _, t := range trials(from, nodes) {
-		r.parts = [][]workload{{{name: t.name, run: t.run}}}
-		r.contenders = []contender{t.server(allOptimizations, server)}
 		for _, o := range t.selected(only) {
-			r.contenders = append(r.contenders, t.server(o.name, o.program(filepath.Dir(server))))
-		}
-		if len(r.contenders) == 1 {
-			continue
-		}
-		out, err := r.runRounds(ctx)
-		if err != nil {
-			return "", err
-		}
-		if out.rounds < r.rounds {
-			return "", fmt.Errorf("%s: only %d rounds completed: %v", t.name, out.rounds, out.notes)
-		}
-		if out.backgroundCores > maxBackgroundCores {
-			warning = "\n**Low confidence: the machine was busy.**\n"
-		}
-		fmt.Println(out.table(r.contenders, r.workloads()))
-		for _, c := range r.contenders[1:] {
-			rows = append(rows, []string{c.name, t.name,
-				saving(out.samples[point{t.name, cpuPerRequest}], c.name), saving(out.samples[point{t.name, anonymousMiB}], c.name)})
+			r.contenders = []contender{t.server(allOptimizations, server), t.server(o.name, o.program(filepath.Dir(server)))}
+			out, err := r.measureTrial(ctx, t)
+			if err != nil {
+				return "", err
+			}
+			if out.backgroundCores > maxBackgroundCores {
+				warning = "\n**Low confidence: the machine was busy.**\n"
+			}
+			fmt.Println(out.table(r.contenders, r.workloads()))
+			rows = append(rows, []string{o.name, t.name,
+				saving(out.samples[point{t.name, cpuPerRequest}], o.name), saving(out.samples[point{t.name, anonymousMiB}], o.name)})
 		}
 	}
 	return markdown(rows) + warning, nil
+}
+
+func (r *run) measureTrial(ctx context.Context, t trial) (*result, error) {
+	r.parts = [][]workload{{{name: t.name, run: t.run}}}
+	if t.op != nil {
+		return r.measureOperation(ctx, t.op)
+	}
+	out, err := r.runRounds(ctx)
+	if err == nil && out.rounds < r.rounds {
+		err = fmt.Errorf("%s: only %d rounds completed: %v", t.name, out.rounds, out.notes)
+	}
+	return out, err
 }
 
 // saving formats the percentage that an optimization saves, as the median and range of the rounds.

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -20,20 +19,34 @@ import (
 // changeRate is the number of updates per second in the workloads whose objects change in the background.
 const changeRate = 30
 
-// wholeCost records the CPU time that the server uses during work, and its mean anonymous memory. A single reading of the
-// memory would depend on when the last garbage collection ran.
+// wholeCost records the CPU time that the server uses during work, and its mean anonymous memory.
 func (s *session) wholeCost(work func() error) error {
-	done := make(chan error, 1)
-	go func() { done <- s.cpuCost(1, work) }()
-	var sum, readings float64
-	for ; readings == 0 || len(done) == 0; time.Sleep(50 * time.Millisecond) {
-		used, _ := sumKilobytes(s.server.processes, "status", "RssAnon") // if the server has exited, work fails
-		sum += used
-		readings++
-	}
-	err := <-done
-	s.record(anonymousMiB, sum/readings/(1<<20))
+	means, err := meanMemory(func() error { return s.cpuCost(1, work) }, s.server.processes)
+	s.record(anonymousMiB, means[0])
 	return err
+}
+
+// meanMemory returns the mean anonymous memory of each group of processes during work, in MiB. A single reading would depend on
+// when the last garbage collection ran.
+func meanMemory(work func() error, groups ...[]int) ([]float64, error) {
+	done := make(chan error, 1)
+	go func() { done <- work() }()
+	means := make([]float64, len(groups))
+	for readings := 1.0; readings == 1 || len(done) == 0; readings++ {
+		for i, processes := range groups {
+			used, _ := sumKilobytes(processes, "status", "RssAnon") // if a server has exited, work fails
+			means[i] += (used/(1<<20) - means[i]) / readings
+		}
+		time.Sleep(50 * time.Millisecond)
+	}
+	return means, <-done
+}
+
+// nodeAgents returns the realistic DaemonSets that clients list and watch.
+func (s *session) nodeAgents() collection {
+	sets := daemonSets(present)
+	sets.body = func(name string, _ int, tag string) []byte { return s.side.manifest(realistic, name, tag) }
+	return sets
 }
 
 // during sends changes at changeRate while work runs, and waits for both.
@@ -50,13 +63,13 @@ func (s *session) during(ctx context.Context, changes []request, work func(conte
 // informersStart restarts controllers in batches, as a rollout does.
 func informersStart(contentType string) func(context.Context, *session) error {
 	const (
-		objects   = 1000
+		objects   = 300
 		batches   = 6
 		batchSize = 5
 		changes   = 90
 	)
 	return func(ctx context.Context, s *session) error {
-		if err := s.fill(ctx, daemonSets(present), objects); err != nil {
+		if err := s.fill(ctx, s.nodeAgents(), objects); err != nil {
 			return err
 		}
 		restart := func(ctx context.Context) error {
@@ -68,7 +81,7 @@ func informersStart(contentType string) func(context.Context, *session) error {
 			}
 			return nil
 		}
-		return s.wholeCost(func() error { return s.during(ctx, s.annotations(daemonSets(present), objects, changes), restart) })
+		return s.wholeCost(func() error { return s.during(ctx, s.annotations(s.nodeAgents(), objects, changes), restart) })
 	}
 }
 
@@ -79,7 +92,7 @@ func informersFollow(ctx context.Context, s *session) error {
 		agents  = 200
 		changes = 150
 	)
-	if err := s.fill(ctx, daemonSets(present), objects); err != nil {
+	if err := s.fill(ctx, s.nodeAgents(), objects); err != nil {
 		return err
 	}
 	return s.withInformers(ctx, protobufType, func(ctx context.Context, i *informers) error {
@@ -92,7 +105,7 @@ func informersFollow(ctx context.Context, s *session) error {
 		}
 		time.Sleep(time.Second / 2) // let the server finish opening the watches
 		return s.wholeCost(func() error {
-			return s.during(ctx, s.annotations(daemonSets(present), objects, changes), func(ctx context.Context) error {
+			return s.during(ctx, s.annotations(s.nodeAgents(), objects, changes), func(ctx context.Context) error {
 				return i.awaitUpdates(ctx, agents*changes)
 			})
 		})
@@ -102,52 +115,18 @@ func informersFollow(ctx context.Context, s *session) error {
 // clientsPoll repeats a list in protobuf, as clients without an informer do, while the objects change.
 func clientsPoll(ctx context.Context, s *session) error {
 	const (
-		objects = 1000
+		objects = 300
 		lists   = 200
 		clients = 4
 		changes = 90
 	)
-	if err := s.fill(ctx, daemonSets(present), objects); err != nil {
+	if err := s.fill(ctx, s.nodeAgents(), objects); err != nil {
 		return err
 	}
-	poll := request{method: http.MethodGet, path: daemonSets(present).path, accept: protobufType}
+	poll := request{method: http.MethodGet, path: s.nodeAgents().path, accept: protobufType}
 	return s.wholeCost(func() error {
-		return s.during(ctx, s.annotations(daemonSets(present), objects, changes), func(ctx context.Context) error {
+		return s.during(ctx, s.annotations(s.nodeAgents(), objects, changes), func(ctx context.Context) error {
 			return s.user.closedLoop(ctx, clients, slices.Repeat([]request{poll}, lists))
-		})
-	})
-}
-
-// controllersWrite applies, replaces and reports the status of each DaemonSet, while two informers watch.
-func controllersWrite(ctx context.Context, s *session) error {
-	const (
-		objects  = 1000
-		watchers = 2
-	)
-	sets := daemonSets(present)
-	if err := s.fill(ctx, sets, objects); err != nil {
-		return err
-	}
-	var writes []request
-	for turn, c := range []change{
-		{method: http.MethodPatch, contentType: applyType, suffix: applyQuery, body: fullDaemonSet},
-		{method: http.MethodPut, contentType: jsonType, suffix: "/status", body: status},
-		{method: http.MethodPut, contentType: jsonType, body: fullDaemonSet},
-	} {
-		for n := range objects {
-			body := c.body(sets.name(n), strconv.Itoa(turn+1))
-			writes = append(writes, request{method: c.method, path: sets.object(n) + c.suffix, contentType: c.contentType, body: body})
-		}
-	}
-	return s.withInformers(ctx, protobufType, func(ctx context.Context, i *informers) error {
-		if err := i.startDaemonSets(ctx, watchers); err != nil {
-			return err
-		}
-		return s.wholeCost(func() error {
-			if err := s.user.closedLoop(ctx, 16, writes); err != nil {
-				return err
-			}
-			return i.awaitUpdates(ctx, watchers*len(writes))
 		})
 	})
 }
