@@ -66,7 +66,7 @@ func TestOwnershipMatchesUpstream(t *testing.T) {
 				}
 			}
 			codes[want.Code]++
-			if stored != nil {
+			if stored != nil && !strings.Contains(w.path, "dryRun") {
 				writers.stored = stored
 			}
 		}

@@ -58,6 +58,9 @@ func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(l
 func (w *writers) next() write {
 	manager, subresource := pick(w.random, "kubectl", "kubectl", "operator", "other"), pick(w.random, "", "", "", "", "/status")
 	query := "?fieldManager=" + manager + pick(w.random, "", "&fieldValidation=Strict", "&fieldValidation=Ignore")
+	if w.random.IntN(8) == 0 {
+		query += "&dryRun=All"
+	}
 	path := "/" + w.name + subresource + query
 	switch kind := w.random.IntN(10); {
 	case w.stored == nil && kind < 3:

@@ -75,6 +75,28 @@ func (s oneObject) GuaranteedUpdate(_ context.Context, _ string, _ runtime.Objec
 	return err
 }
 
+func (s oneObject) Get(_ context.Context, _ string, _ storage.GetOptions, into runtime.Object) error {
+	s.object.(*corev1.ConfigMap).DeepCopyInto(into.(*corev1.ConfigMap))
+	return nil
+}
+
+func ownedBy(manager, version string) *corev1.ConfigMap {
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{
+		Manager: manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: version, FieldsV1: metav1.NewFieldsV1(`{"f:data":{"f:a":{}}}`),
+	}}}}
+}
+
+func TestOnlyADryRunReadsWithoutTheFields(t *testing.T) {
+	t.Parallel()
+	for query, wantHidden := range map[string]bool{"fieldManager=m": false, "fieldManager=m&dryRun=All": true} {
+		read := &corev1.ConfigMap{}
+		err := applyStorage{oneObject{object: ownedBy("m", "v1")}}.Get(handled(t, query, keepsA).Context(), "", storage.GetOptions{}, read)
+		if hidden := read.ManagedFields[0].FieldsV1 == nil; err != nil || hidden != wantHidden {
+			t.Errorf("%s: the fields are hidden: %t, want %t; error: %v", query, hidden, wantHidden, err)
+		}
+	}
+}
+
 func TestPruning(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -91,9 +113,7 @@ func TestPruning(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			stored := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{
-				Manager: "m", Operation: metav1.ManagedFieldsOperationApply, APIVersion: test.version, FieldsV1: metav1.NewFieldsV1(`{"f:data":{"f:a":{}}}`),
-			}}}}
+			stored := ownedBy("m", test.version)
 			want, ctx := stored.DeepCopy(), handled(t, "fieldManager="+test.manager, test.body).Context()
 			if test.nested {
 				ctx = apirequest.WithRequestInfo(ctx, &apirequest.RequestInfo{})

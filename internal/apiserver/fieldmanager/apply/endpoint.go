@@ -54,8 +54,9 @@ type request struct {
 	// info identifies the request, because the server's own requests can inherit its context.
 	info          *apirequest.RequestInfo
 	configuration *unstructured.Unstructured
-	// manager and fieldValidation are the client's parameters.
+	// These are the client's parameters.
 	manager, fieldValidation string
+	dryRun                   bool
 	// restore puts back the stored object's managedFields. It is nil if they are complete.
 	restore func()
 }
@@ -94,7 +95,9 @@ func (e Endpoint) prepare(r *http.Request) *http.Request {
 		return r
 	}
 	info, _ := apirequest.RequestInfoFrom(r.Context())
-	state := &request{Endpoint: e, info: info, configuration: configuration, manager: query.Get("fieldManager"), fieldValidation: validation}
+	state := &request{
+		Endpoint: e, info: info, configuration: configuration, manager: query.Get("fieldManager"), fieldValidation: validation, dryRun: query.Has("dryRun"),
+	}
 	// An apply rejects unknown fields at every level of validation, so only the search for duplicates depends on it.
 	query.Set("fieldValidation", metav1.FieldValidationIgnore)
 	url := *r.URL

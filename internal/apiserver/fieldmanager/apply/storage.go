@@ -40,6 +40,17 @@ func (s applyStorage) GuaranteedUpdate(
 	return s.Interface.GuaranteedUpdate(ctx, key, destination, ignoreNotFound, preconditions, update, cached)
 }
 
+// Get serves dry runs, which update what they read, and never call GuaranteedUpdate. GitOps tools send one in each cycle.
+func (s applyStorage) Get(ctx context.Context, key string, options storage.GetOptions, object runtime.Object) error {
+	if err := s.Interface.Get(ctx, key, options, object); err != nil {
+		return err
+	}
+	if r := requestFrom(ctx); r != nil && r.dryRun && reflect.TypeOf(object) == r.Type {
+		r.hideKeptFields(document.ObjectMeta(object))
+	}
+	return nil
+}
+
 // hideKeptFields empties the manager's entry if the configuration still has all its fields. The field manager then has nothing to
 // prune, and replaces the entry as usual.
 func (r *request) hideKeptFields(stored *metav1.ObjectMeta) {
