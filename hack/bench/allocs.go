@@ -71,7 +71,7 @@ func verifyAllocs(ctx context.Context, args []string) error {
 // countAllocs counts allocations for API requests with controllers disabled, and for certificate issuance with them enabled.
 func countAllocs(ctx context.Context) (*allocs, error) {
 	found := &allocs{built: runtime.Version() + " " + runtime.GOARCH}
-	if err := found.add(ctx, pinnace("Pinnace", program), all()); err != nil {
+	if err := found.add(ctx, pinnace("Pinnace", program), append(all(), requestWorkloads())); err != nil {
 		return nil, err
 	}
 	return found, found.add(ctx, issuingPinnace("Pinnace", program, viaCSR), [][]workload{{allocsIssuance()}})

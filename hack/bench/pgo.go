@@ -14,19 +14,15 @@ import (
 	"github.com/google/pprof/profile"
 )
 
-const (
-	// pgoProfile guides the compiler in release builds. It is not cmd/pinnace/default.pgo, because every build of that package, also
-	// for tests, would then recompile all dependencies.
-	pgoProfile = "hack/release.pgo"
-	// requestsProfile has the complete stacks, for "go tool pprof".
-	requestsProfile = "bin/requests-cpu.pprof"
-)
+// pgoProfile guides the compiler in release builds. It is not cmd/pinnace/default.pgo, because every build of that package, also
+// for tests, would then recompile all dependencies.
+const pgoProfile = "hack/release.pgo"
 
-// recordPGO profiles Pinnace while it serves single-object requests and issues certificates.
+// recordPGO profiles Pinnace while it serves the requests for realistic DaemonSets and CSRs, and issues certificates.
 func recordPGO(ctx context.Context, args []string) (err error) {
 	set := flag.NewFlagSet("bench pgo", flag.ExitOnError)
 	binary := set.String("binary", program, "path of the pinnace binary")
-	share := set.Float64("share", 3, "scale factor for request counts")
+	share := set.Float64("share", 1, "scale factor for request counts")
 	output := set.String("output", pgoProfile, "path of the profile for the compiler")
 	_ = set.Parse(args) // exits on error
 	dir, remove, err := dataDir()
@@ -39,12 +35,9 @@ func recordPGO(ctx context.Context, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := writeProfile(requestsProfile, requests); err != nil {
-		return err
-	}
 	profiles := []*profile.Profile{requests}
 	// A CertificateIssuance costs about a third of a CSR, so these counts give both paths a similar weight.
-	for path, count := range map[issuancePath]int{viaCSR: 1500, directly: 4000} {
+	for path, count := range map[issuancePath]int{viaCSR: 4500, directly: 12000} {
 		issue := []workload{{"issuance", "", enrollment{new(nodeRequests), 16, count}.measure}}
 		issuance, err := profileWorkloads(ctx, issuingPinnace(string(path), *binary, path), dir, *share, issue)
 		if err != nil {
@@ -70,7 +63,6 @@ func profileWorkloads(ctx context.Context, c contender, dir string, share float6
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, s.close(ctx)) }()
-	s.skipLatency = true
 	return profileDuring(ctx, s.admin, func() error {
 		for _, w := range workloads {
 			fmt.Printf("profiling %s: %s\n", c.name, w.name)
