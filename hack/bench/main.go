@@ -1,8 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command bench compares Pinnace with kube-apiserver. It sends the same requests to each server in turn, over several rounds,
-// and reports their cost. Run it from the repository root; see docs/development/benchmarks.md.
+// Command bench compares Pinnace with kube-apiserver. It sends the same requests to each server in turn, and reports their
+// cost. Run it from the repository root; see docs/development/benchmarks.md.
 package main
 
 import (
@@ -34,6 +34,8 @@ type flags struct {
 	// readme is the path of the README to update, if any. The headline function returns the text to write there.
 	readme   string
 	headline func(*result) string
+	// targets is optional. It returns a comparison with our targets, for the full report.
+	targets func(*result) string
 	// peerVersions holds extra lines for the report's header: the versions of programs other than kube-apiserver and etcd.
 	peerVersions string
 }
@@ -171,6 +173,9 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 		return errNoRound
 	}
 	body := out.table(f.contenders, f.workloads()) + "\n" + legend(f.workloads())
+	if f.targets != nil {
+		body += "\n" + f.targets(out)
+	}
 	header := environment.details() + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err

@@ -25,30 +25,34 @@ type summaryNames struct{ baseline, server string }
 type summaryRow struct {
 	point
 	label, unit string
+	// target is the highest ratio that we aim for, or 0 for none.
+	target float64
 }
 
-func singleObjectWorkloads() []string {
-	return []string{
-		"GET CSR", "create CSR", "create DaemonSet", "PUT DaemonSet", "PATCH DaemonSet, merge", "PATCH DaemonSet, strategic",
-		"apply DaemonSet", "delete DaemonSet",
+func summaryRows() []summaryRow {
+	return []summaryRow{
+		{point{"LIST 1,000 DaemonSets, JSON", cpuPerRequest}, "CPU: LIST 1,000 DaemonSets, JSON", "µs", 0},
+		{point{"LIST 10,000 CSRs, protobuf", cpuPerRequest}, "CPU: LIST 10,000 CSRs, protobuf", "µs", 0},
+		{point{"watch DaemonSets", cpuPerRequest}, "CPU: event for one of 500 watchers", "µs", 0},
+		{point{"idle", anonymousMiB}, "Memory: idle", "MiB", 0.23},
+		{point{"after the updates", anonymousMiB}, "Memory: right after the updates", "MiB", 0.45},
+		{point{"after the updates", residentMiB}, "Resident memory at that time", "MiB", 0.56},
+		{point{"after the read workloads", anonymousMiB}, "Memory: right after the LISTs", "MiB", 0.61},
+		{point{"5,000 idle watches", memoryPerWatch}, "Memory: per idle watch, 5,000 open", "KiB", 0.94},
+		{point{"startup", readyAfter}, "Time to ready", "s", 0},
 	}
 }
 
-func summaryRows() (rows []summaryRow) {
-	for _, name := range append(singleObjectWorkloads(), "LIST 1,000 DaemonSets, JSON", "LIST 10,000 CSRs, protobuf") {
-		rows = append(rows, summaryRow{point{name, cpuPerRequest}, "CPU: " + name, "µs"})
+// summaryWorkloads returns the workloads of the rows, and the updates after which memory is read.
+func summaryWorkloads() []string {
+	names := []string{"PUT DaemonSet", "PATCH DaemonSet, merge", "PATCH DaemonSet, strategic", "apply DaemonSet"}
+	for _, row := range summaryRows() {
+		names = append(names, row.workload)
 	}
-	return append(rows,
-		summaryRow{point{"watch DaemonSets", cpuPerRequest}, "CPU: event for one of 500 watchers", "µs"},
-		summaryRow{point{"idle", anonymousMiB}, "Memory: idle", "MiB"},
-		summaryRow{point{"after the updates", anonymousMiB}, "Memory: right after the updates", "MiB"},
-		summaryRow{point{"after the updates", residentMiB}, "Resident memory at that time", "MiB"},
-		summaryRow{point{"after the read workloads", anonymousMiB}, "Memory: right after the LISTs", "MiB"},
-		summaryRow{point{"5,000 idle watches", memoryPerWatch}, "Memory: per idle watch, 5,000 open", "KiB"},
-		summaryRow{point{"startup", readyAfter}, "Time to ready", "s"},
-	)
+	return names
 }
 
+// summarize measures lists, watches, memory and startup, for which each server needs the machine to itself.
 func summarize(ctx context.Context, args []string) error {
 	// The performance page shows no latency or throughput, so keep measurements even if fsync latency changes.
 	set, f := newFlags("bench summary", run{rounds: 5, minRounds: 5, limit: 18 * time.Minute, allowNoisy: true, skipLatency: true})
@@ -60,12 +64,11 @@ func summarize(ctx context.Context, args []string) error {
 	}
 	rows := summaryRows()
 	f.contenders = []contender{kubeAPIServer(assets), pinnace("Pinnace", program)}
-	f.parts = selectWorkloads(func(name string) bool {
-		return slices.ContainsFunc(rows, func(row summaryRow) bool { return row.workload == name })
-	})
+	f.parts = selectWorkloads(func(name string) bool { return slices.Contains(summaryWorkloads(), name) })
 	names := summaryNames{baseline: f.contenders[0].name, server: f.contenders[1].name}
 	f.formatSummary = func(out *result) (string, error) { return out.summary(rows, names, filepath.Dir(f.document)) }
 	f.headline = func(out *result) string { return out.summaryRatios(names) }
+	f.targets = func(out *result) string { return out.summaryTargets(rows, names) }
 	return f.publish(ctx, "make bench")
 }
 
@@ -97,17 +100,29 @@ func (out *result) summaryRatios(names summaryNames) string {
 	add := func(label string, f figure, workloads ...string) {
 		var ratios []float64
 		for _, name := range workloads {
-			samples := out.samples[point{name, f}]
-			ratios = append(ratios, median(samples[names.server])/median(samples[names.baseline]))
+			ratios = append(ratios, out.medianRatio(point{name, f}, names))
 		}
 		extremes := slices.Compact([]string{digits(slices.Min(ratios)), digits(slices.Max(ratios))})
 		table = append(table, []string{label, strings.Join(extremes, " to ")})
 	}
-	add("CPU time per single-object request", cpuPerRequest, singleObjectWorkloads()...)
 	add("CPU time to list 1,000 DaemonSets as JSON", cpuPerRequest, "LIST 1,000 DaemonSets, JSON")
 	add("Anonymous memory when idle", anonymousMiB, "idle")
 	add("Anonymous memory after updates or lists", anonymousMiB, "after the updates", "after the read workloads")
 	return markdown(table)
+}
+
+func (out *result) summaryTargets(rows []summaryRow, names summaryNames) string {
+	table := [][]string{{"Measurement", "Ratio", "Target"}, nil}
+	for _, row := range rows {
+		if ratio := out.medianRatio(row.point, names); row.target > 0 {
+			table = append(table, []string{row.label, digits(ratio), targetCell(ratio, row.target)})
+		}
+	}
+	return markdown(table)
+}
+
+func (out *result) medianRatio(p point, names summaryNames) float64 {
+	return median(out.samples[p][names.server]) / median(out.samples[p][names.baseline])
 }
 
 func median(values []float64) float64 {

@@ -20,7 +20,7 @@ func TestSummary(t *testing.T) {
 		{"GET", requestCount}: {"ours": {40, 40, 40, 40, 40}},
 	}}
 	dir, names := t.TempDir(), summaryNames{"theirs", "ours"}
-	got, err := out.summary([]summaryRow{{get, "CPU: GET", "µs"}}, names, dir)
+	got, err := out.summary([]summaryRow{{get, "CPU: GET", "µs", 0}}, names, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,25 +51,28 @@ func TestSummaryRatios(t *testing.T) {
 	t.Parallel()
 	out := &result{samples: map[point]map[string][]float64{}}
 	for i, row := range summaryRows() {
-		out.samples[row.point] = map[string][]float64{"theirs": {100}, "ours": {float64(10 + i)}}
+		out.samples[row.point] = map[string][]float64{"theirs": {100}, "ours": {float64(10 + 10*i)}}
 	}
 	const want = `| Standalone                                | Ratio to theirs |
 |-------------------------------------------|----------------:|
-| CPU time per single-object request        |    0.10 to 0.17 |
-| CPU time to list 1,000 DaemonSets as JSON |            0.18 |
-| Anonymous memory when idle                |            0.21 |
-| Anonymous memory after updates or lists   |    0.22 to 0.24 |
+| CPU time to list 1,000 DaemonSets as JSON |            0.10 |
+| Anonymous memory when idle                |            0.40 |
+| Anonymous memory after updates or lists   |    0.50 to 0.70 |
 `
 	if diff := cmp.Diff(want, out.summaryRatios(summaryNames{"theirs", "ours"})); diff != "" {
 		t.Errorf("ratios (-want +got):\n%s", diff)
 	}
+	targets := []string{"0.23: **missed**", "0.45: **missed**", "0.56: **missed**", "0.61: **missed**", "0.94: met"}
+	if diff := cmp.Diff(targets, lastColumn(out.summaryTargets(summaryRows(), summaryNames{"theirs", "ours"}))); diff != "" {
+		t.Errorf("targets (-want +got):\n%s", diff)
+	}
 }
 
-func TestSummaryRowsNameWorkloads(t *testing.T) {
+func TestSummaryWorkloadsExist(t *testing.T) {
 	t.Parallel()
-	for _, row := range summaryRows() {
-		if len(selectWorkloads(func(name string) bool { return name == row.workload })) != 1 {
-			t.Errorf("row %q: no workload is named %q", row.label, row.workload)
+	for _, want := range summaryWorkloads() {
+		if len(selectWorkloads(func(name string) bool { return name == want })) != 1 {
+			t.Errorf("no workload is named %q", want)
 		}
 	}
 }

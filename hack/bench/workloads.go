@@ -83,10 +83,6 @@ func updateWorkloads() []workload {
 		{"PATCH DaemonSet, strategic", "Changes the image of one of two containers.", change{contentType: "application/strategic-merge-patch+json", body: image}.run},
 		{"PATCH DaemonSet, JSON", "Changes the same image by list index.", change{contentType: "application/json-patch+json", body: imageByIndex}.run},
 		{"apply DaemonSet", "Server-side apply of the whole object, with another image.", change{contentType: applyType, suffix: applyQuery, body: fullDaemonSet, rate: 100}.run},
-		{"apply DaemonSet, no change", "Applies an unchanged configuration.", load{
-			count: 1000, prepare: applied, request: func(i int) request { return apply(i % 100) }}.run},
-		{"PUT DaemonSet status", "A status update like the DaemonSet controller's.", change{
-			method: http.MethodPut, contentType: jsonType, suffix: "/status", body: status}.run},
 		{"after the updates", "Directly after the updates. Resident memory includes the executable and etcd's mapped database.", afterUpdates},
 	}
 }
@@ -261,23 +257,6 @@ const (
 	applyType  = "application/apply-patch+yaml"
 	applyQuery = "?fieldManager=applier&force=true"
 )
-
-// apply returns a server-side apply request for the i-th DaemonSet. The applied content never changes.
-func apply(i int) request {
-	sets := daemonSets(present)
-	return request{method: http.MethodPatch, path: sets.object(i) + applyQuery, contentType: applyType, body: fullDaemonSet(sets.name(i), "same")}
-}
-
-func applied(ctx context.Context, s *session, _ int) error {
-	if err := s.fill(ctx, daemonSets(present), 1000); err != nil {
-		return err
-	}
-	var first []request
-	for i := range 100 {
-		first = append(first, apply(i))
-	}
-	return s.user.closedLoop(ctx, 16, first)
-}
 
 func start(_ context.Context, s *session) error {
 	s.record(readyAfter, s.took.Seconds())
