@@ -56,6 +56,7 @@ func beyondIdle(processes []*process, from, to reading) (seconds []float64) {
 // measureIdle sets the idle cost of each process. It takes the median of several periods, because one may have a garbage collection.
 func measureIdle(processes []*process, period time.Duration) error {
 	const periods = 5
+	time.Sleep(periods * period) // servers that have just started use a third more
 	cores := make([][]float64, len(processes))
 	for range periods {
 		from, fromErr := readCPU(processes)

@@ -26,7 +26,8 @@ import (
 // chartCluster is a host with the chart installed. The chart's replicas run as processes.
 type chartCluster struct {
 	*hostCluster
-	helmFlags []string
+	// projected enables projection in the default namespace.
+	projected bool
 	replicas  []*server
 	// direct has an administrator's client for each replica.
 	direct []*client
@@ -35,7 +36,7 @@ type chartCluster struct {
 // start returns when kube-apiserver is routed to the last replica. The caller must call stop, even after an error.
 func (c *chartCluster) start(ctx context.Context, binary string) error {
 	manifests := filepath.Join(filepath.Dir(c.kubeconfig), "chart.yaml")
-	if err := renderChart(ctx, manifests, c.helmFlags...); err != nil {
+	if err := renderChart(ctx, manifests, c.projected); err != nil {
 		return err
 	}
 	c.cluster.Durable, c.cluster.Args = true, []string{allowPrivileged}
@@ -64,11 +65,13 @@ func (c *chartCluster) start(ctx context.Context, binary string) error {
 	return c.route(ctx, port)
 }
 
-func renderChart(ctx context.Context, path string, flags ...string) error {
+func renderChart(ctx context.Context, path string, projected bool) error {
 	manifests := bytes.NewBufferString("apiVersion: v1\nkind: Namespace\nmetadata: {name: " + installedNamespace + "}\n")
 	helm := exec.CommandContext(ctx, "helm", "template", installedName, "artifacts/charts/pinnace", "--namespace="+installedNamespace,
 		"--values=hack/bench/testdata/aggregatedvalues.yaml")
-	helm.Args = append(helm.Args, flags...)
+	if projected {
+		helm.Args = append(helm.Args, "--set=daemonSetNamespaces={default}")
+	}
 	helm.Stdout, helm.Stderr = manifests, os.Stderr
 	if err := helm.Run(); err != nil {
 		return fmt.Errorf("helm template: %w", err)

@@ -65,7 +65,7 @@ func (m *meter) cost(n int, send func() error) (requestCost, error) {
 	if err := send(); err != nil {
 		return requestCost{}, err
 	}
-	if err := awaitBackgroundWork(m.processes); err != nil {
+	if err := awaitBackgroundWork(m.processes, 0); err != nil {
 		return requestCost{}, err
 	}
 	after, err := m.used()
@@ -77,17 +77,18 @@ func (m *meter) cost(n int, send func() error) (requestCost, error) {
 }
 
 // awaitBackgroundWork waits for work that follows the responses, such as writing Events or copies. It would otherwise count for the next row.
-func awaitBackgroundWork(processes []int) error {
+// The processes are expected to use idleCores without it.
+func awaitBackgroundWork(processes []int, idleCores float64) error {
 	const (
 		period = 250 * time.Millisecond
 		// A controller that waits for its rate limit uses more than this in a period.
-		idle  = period / 10
+		busy  = period / 10
 		limit = 2 * time.Minute
 	)
 	var last time.Duration
 	for range limit / period {
 		used, err := cpuTime(processes)
-		if err != nil || used-last < idle {
+		if err != nil || used-last < busy+time.Duration(idleCores*float64(period)) {
 			return err
 		}
 		last = used

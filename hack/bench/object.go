@@ -43,14 +43,22 @@ func (o *object) encode(value runtime.Object) ([]byte, error) {
 	return runtime.Encode(protobuf.NewSerializer(o.side.scheme, o.side.scheme), value)
 }
 
+type apiObject interface {
+	runtime.Object
+	metav1.Object
+}
+
 // update decodes the latest response into value and calls change. Like client-go, it then sends the whole object as protobuf, with
 // its resourceVersion and managedFields.
-func (o *object) update(value runtime.Object, subresource, manager string, change func() error) (request, error) {
+func (o *object) update(value apiObject, subresource, manager string, change func() error) (request, error) {
 	if err := runtime.DecodeInto(o.side.decoder, o.response, value); err != nil {
 		return request{}, fmt.Errorf("decoding %s: %w", o.name, err)
 	}
 	if err := change(); err != nil {
 		return request{}, err
+	}
+	if o.side.projected && o.subject != csr {
+		value.SetResourceVersion("") // the latest response is out of date
 	}
 	body, err := o.encode(value)
 	return request{method: http.MethodPut, path: o.path() + subresource + "?fieldManager=" + manager,

@@ -30,6 +30,7 @@ func startAggregated(ctx context.Context, name string, c *chartCluster, binary s
 	if err != nil {
 		return nil, err
 	}
+	s.projected = c.projected
 	p := &party{side: s, name: name, stop: func(ctx context.Context) error {
 		s.close()
 		return c.stop(context.WithoutCancel(ctx))

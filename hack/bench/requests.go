@@ -118,6 +118,9 @@ func (r requestsRun) result(ctx context.Context, m mode) (out requestsResult, er
 	if out.build, err = describeBuild(r.binary); err != nil {
 		return out, err
 	}
+	if r.projected {
+		out.baseline = withoutTargets
+	}
 	if r.before != "" {
 		if out.baseline, err = baselineOf(r.binary, r.before); err != nil {
 			return out, err
@@ -158,12 +161,12 @@ func (r requestsRun) measure(ctx context.Context, out *requestsResult) (err erro
 		defer func() { err = errors.Join(err, both[i].stop(ctx)) }()
 		out.names[i] = both[i].name
 	}
-	if err := both.measureIdle(ctx, time.Duration(min(1, max(0.3, r.share))*float64(time.Second))); err != nil {
+	if err := measureIdle(both.processes(), time.Duration(min(1, max(0.3, r.share))*float64(time.Second))); err != nil {
 		return err
 	}
 	for _, op := range r.operations(out.mode) {
 		// Without a limit, a CSR that nobody approves would be watched forever.
-		limited, cancel := context.WithTimeout(ctx, time.Duration(max(1, r.share)*float64(workloadTimeout)))
+		limited, cancel := context.WithTimeout(ctx, time.Duration(max(1, r.share)*float64(15*time.Minute)))
 		row, err := both.compare(limited, op, op.scaledBlocks(r.share), func(send func() error) error {
 			return r.profiled(limited, fileName(string(out.mode), op.name()), both[1].processes, send)
 		})
@@ -195,11 +198,7 @@ func (r requestsRun) start(ctx context.Context, m mode, baseline bool, dir strin
 	if m == standaloneMode {
 		return startStandalone(ctx, pinnace(name, binary), dir)
 	}
-	cluster := &chartCluster{hostCluster: newHostCluster(assets, dir)}
-	if r.projected {
-		cluster.helmFlags = []string{"--set=daemonSetNamespaces={default}"}
-	}
-	return startAggregated(ctx, name, cluster, binary, groups)
+	return startAggregated(ctx, name, &chartCluster{hostCluster: newHostCluster(assets, dir), projected: r.projected}, binary, groups)
 }
 
 // profiled calls work, and with --profile writes a profile of each API server among the processes.

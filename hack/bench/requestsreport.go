@@ -18,8 +18,9 @@ type baseline int
 
 const (
 	againstKubernetes baseline = iota
-	againstAnotherBinary
 	againstItself
+	// withoutTargets is another binary, or a cluster with projection.
+	withoutTargets
 )
 
 // maxNoise is how far the ratio of a binary to itself may be from 1.
@@ -29,7 +30,7 @@ func baselineOf(binary, before string) (baseline, error) {
 	first, firstErr := os.ReadFile(binary)
 	second, secondErr := os.ReadFile(before)
 	if err := errors.Join(firstErr, secondErr); err != nil || !bytes.Equal(first, second) {
-		return againstAnotherBinary, err
+		return withoutTargets, err
 	}
 	return againstItself, nil
 }
@@ -77,7 +78,7 @@ func (r requestsResult) target(c comparison) string {
 	switch {
 	case r.baseline == againstItself:
 		return fmt.Sprintf("1 ± %g%%: %s", 100*maxNoise, metOrMissed(math.Abs(c.ratio()-1) <= maxNoise))
-	case r.baseline == againstAnotherBinary:
+	case r.baseline == withoutTargets:
 		return ""
 	case r.mode == aggregatedMode:
 		return targetCell(c.ratio(), c.op.targets.aggregated)

@@ -39,6 +39,8 @@ type side struct {
 	manifests map[subject]string
 	ca        externalCA
 	issuer    csrIssuer
+	// projected is set if a controller also writes to the DaemonSets.
+	projected bool
 
 	login func(name string, groups ...string) (*rest.Config, error)
 	users []*client

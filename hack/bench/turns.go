@@ -5,10 +5,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -39,12 +37,16 @@ func (p pair) each(ctx context.Context, work func(ctx context.Context, i int) er
 }
 
 func (p pair) settle(ctx context.Context) error {
-	return p.each(ctx, func(_ context.Context, i int) error { return awaitBackgroundWork(processIDs(p[i].processes)) })
+	return p.each(ctx, func(_ context.Context, i int) error {
+		var idle float64
+		for _, process := range p[i].processes {
+			idle += process.idle
+		}
+		return awaitBackgroundWork(processIDs(p[i].processes), idle)
+	})
 }
 
-func (p pair) measureIdle(ctx context.Context, period time.Duration) error {
-	return errors.Join(p.settle(ctx), measureIdle(slices.Concat(p[0].processes, p[1].processes), period))
-}
+func (p pair) processes() []*process { return slices.Concat(p[0].processes, p[1].processes) }
 
 // A comparison holds the cost of one operation for the baseline and for the other party.
 type comparison struct {
@@ -109,7 +111,7 @@ func (p pair) charge(ctx context.Context, work func() error) (seconds [2][]float
 	if err := p.settle(ctx); err != nil {
 		return seconds, err
 	}
-	for _, process := range slices.Concat(p[0].processes, p[1].processes) {
+	for _, process := range p.processes() {
 		if err := process.collect(ctx); err != nil {
 			return seconds, err
 		}
