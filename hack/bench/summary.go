@@ -6,6 +6,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -114,7 +115,8 @@ func (out *result) summaryRatios(names summaryNames) string {
 func (out *result) summaryTargets(rows []summaryRow, names summaryNames) string {
 	table := [][]string{{"Measurement", "Ratio", "Target"}, nil}
 	for _, row := range rows {
-		if ratio := out.medianRatio(row.point, names); row.target > 0 {
+		// The targets are published ratios, which have two decimals.
+		if ratio := math.Round(100*out.medianRatio(row.point, names)) / 100; row.target > 0 {
 			table = append(table, []string{row.label, digits(ratio), targetCell(ratio, row.target)})
 		}
 	}
