@@ -24,6 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllers/garbagecollection"
 	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
 	"github.com/pinnace-io/pinnace/internal/controllers/roleaggregation"
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 )
 
@@ -37,6 +38,8 @@ type Config struct {
 	Enabled func(name string) bool
 	// CustomKinds makes garbage collection and namespace deletion cover custom resources. It may be nil.
 	CustomKinds *customkinds.Catalog
+	// Changes saves the garbage collector from listing unrelated objects. It may be nil.
+	Changes *changes.Tracker
 	// SteadyClock decides when expired bootstrap tokens are deleted. It defaults to the system clock.
 	SteadyClock clock.PassiveClock
 
@@ -152,7 +155,7 @@ func (c Config) newNamespaceController(client kubernetes.Interface, metadataClie
 
 func (c Config) newGarbageCollector(client kubernetes.Interface, metadataClient metadata.Interface) runFunc {
 	return garbagecollection.New(discovery.ToServerResourcesInterfaceWithContext(client.Discovery()), metadataClient, client.CoreV1()).
-		WithCustomResources(c.CustomKinds).Run
+		WithCustomResources(c.CustomKinds).WithChanges(c.Changes).Run
 }
 
 func (c Config) newRoleAggregationController(client kubernetes.Interface, _ metadata.Interface) runFunc {

@@ -15,6 +15,8 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
+
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 )
 
 // DefaultPrefix is the key prefix of all objects. It matches kube-apiserver's, so either can read the other's data.
@@ -34,6 +36,9 @@ type Backend interface {
 
 	// Uncached is like Decorator, without the watch cache.
 	Uncached() generic.StorageDecorator
+
+	// Changes tracks the writes to the resources that Decorator has given a watch cache.
+	Changes() *changes.Tracker
 
 	// HealthChecks returns the "etcd" check for healthz, livez and readyz.
 	HealthChecks() []healthz.HealthChecker

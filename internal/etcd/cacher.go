@@ -23,7 +23,7 @@ func withCacher(backend Backend, uncached generic.StorageDecorator, immediatePro
 		if err != nil {
 			return nil, nil, err
 		}
-		watched := withStreamPerWatch(raw)
+		watched, forget := backend.Changes().Track(args.Config.GroupResource, args.ResourcePrefix, withStreamPerWatch(raw))
 		if immediateProgress {
 			watched = withImmediateProgress(watched)
 		}
@@ -42,12 +42,14 @@ func withCacher(backend Backend, uncached generic.StorageDecorator, immediatePro
 			Codec:               args.Config.Codec,
 		})
 		if err != nil {
+			forget()
 			destroyRaw()
 			return nil, nil, fmt.Errorf("%s: watch cache of %s: %w", backend, args.Config.GroupResource, err)
 		}
 		delegator := cacher.NewCacheDelegator(watchCache, smallPages{raw})
 		// The destroy function must be idempotent, because a resource and its subresources share the storage and each calls it.
 		return delegator, sync.OnceFunc(func() {
+			forget()
 			delegator.Stop()
 			watchCache.Stop()
 			destroyRaw()

@@ -21,6 +21,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 	"github.com/pinnace-io/pinnace/internal/etcd/inprocess"
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
@@ -40,6 +41,7 @@ type Embedded struct {
 	client    *clientv3.Client
 	compactor stoppableCompactor
 	interned  intern.Pool // shared by all watch caches
+	changes   changes.Tracker
 	// snapshotsMu makes defragmentation wait until all open snapshots are closed. etcd would also wait for them, but it would
 	// block all requests in the meantime.
 	snapshotsMu sync.RWMutex

@@ -29,6 +29,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
@@ -138,6 +139,7 @@ type External struct {
 	config    ExternalConfig
 	transport storagebackend.TransportConfig
 	logger    klog.Logger
+	changes   changes.Tracker
 	connections
 
 	ready chan struct{} // closed by awaitCluster
@@ -300,6 +302,9 @@ func (x *External) memberStatus(ctx context.Context) (*clientv3.StatusResponse, 
 
 // Decorator implements Backend.
 func (x *External) Decorator() generic.StorageDecorator { return withCacher(x, x.Uncached(), false) }
+
+// Changes implements Backend.
+func (x *External) Changes() *changes.Tracker { return &x.changes }
 
 // Uncached implements Backend with the etcd3 storage of k8s.io/apiserver.
 func (x *External) Uncached() generic.StorageDecorator {

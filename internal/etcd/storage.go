@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/storage/value/encrypt/identity"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 	"github.com/pinnace-io/pinnace/internal/etcd/intern"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
@@ -29,6 +30,9 @@ func (e *Embedded) Decorator() generic.StorageDecorator {
 func (e *Embedded) Uncached() generic.StorageDecorator {
 	return storageargs.Decorator(storageFactory{e, nil}.open)
 }
+
+// Changes implements Backend.
+func (e *Embedded) Changes() *changes.Tracker { return &e.changes }
 
 type storageFactory struct {
 	*Embedded

@@ -292,6 +292,9 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 	if config.CustomKinds, err = m.newCustomKinds(); err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
+	if m.backend != nil {
+		config.Changes = m.backend.Changes()
+	}
 	if election := config.LeaderElection; election == nil {
 		config.WaitForWrites, config.NamespaceDelay = m.writes.Wait, m.testKinds.NamespaceDelay
 	} else {

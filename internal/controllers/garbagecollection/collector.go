@@ -26,6 +26,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customkinds"
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 )
 
 const (
@@ -55,6 +56,8 @@ type Collector struct {
 	client    corev1client.EventsGetter
 	// catalog is nil unless WithCustomResources was called.
 	catalog *customkinds.Catalog
+	// changes is nil unless WithChanges was called.
+	changes *changes.Tracker
 
 	// The fields below are initialized by Run.
 	events record.EventRecorder
@@ -69,6 +72,13 @@ type Collector struct {
 // an Event when it finds an owner reference that crosses namespaces.
 func New(discovery discovery.ServerResourcesInterfaceWithContext, metadata metadata.Interface, events corev1client.EventsGetter) *Collector {
 	return &Collector{discovery: discovery, metadata: metadata, client: events}
+}
+
+// WithChanges lets the collector ask a tracker of the server's etcd whether its watches are current. Without one, each foreground
+// or orphan deletion lists most kinds. Call it before Run.
+func (c *Collector) WithChanges(tracker *changes.Tracker) *Collector {
+	c.changes = tracker
+	return c
 }
 
 // Run collects garbage until ctx is canceled, and waits for its goroutines to stop.

@@ -97,7 +97,7 @@ func (c *Collector) addCustomDependents(ctx context.Context, owner *object, depe
 	}
 	for _, resource := range resources {
 		source := c.custom.get(resource)
-		if source != nil && source.hasSeen(owner) {
+		if source != nil && c.hasSeen(source, owner) {
 			synced = append(synced, source.kind)
 			continue
 		}

@@ -59,11 +59,10 @@ func (s *customSources) resources() []schema.GroupResource {
 	return slices.Collect(maps.Keys(s.sources))
 }
 
-// proxied returns the sources whose kinds are served by extension API servers.
-func (s *customSources) proxied() []*source {
+func (s *customSources) all() []*source {
 	s.lock.RLock()
 	defer s.lock.RUnlock()
-	return slices.DeleteFunc(slices.Collect(maps.Values(s.sources)), func(source *source) bool { return !source.kind.proxied() })
+	return slices.Collect(maps.Values(s.sources))
 }
 
 // kind returns a served kind, or nil.

@@ -11,7 +11,6 @@ import (
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
 )
@@ -265,18 +264,6 @@ type source struct {
 	reflector *cache.Reflector
 	// stop ends the watch of a custom kind.
 	stop func()
-}
-
-// hasSeen is like hasSyncedTo for the version of an object. The versions of two databases cannot be compared.
-func (s *source) hasSeen(o *object) bool {
-	return !s.kind.proxied() && !o.kind.proxied() && s.hasSyncedTo(o.version)
-}
-
-// hasSyncedTo reports whether the graph contains every change to this source's kind up to the given resourceVersion. The
-// resourceVersion may come from an object of any kind.
-func (s *source) hasSyncedTo(version string) bool {
-	order, err := resourceversion.CompareResourceVersion(s.reflector.LastSyncResourceVersion(), version)
-	return err == nil && order >= 0
 }
 
 var _ cache.TransformingStore = &source{}

@@ -33,6 +33,9 @@ type kind struct {
 // proxied reports whether an extension API server serves the kind. The receiver may be nil.
 func (k *kind) proxied() bool { return k != nil && k.definition != nil && k.definition.Proxied }
 
+// canOwn reports whether an object of the kind can have dependents of another kind.
+func (k *kind) canOwn(dependent *kind) bool { return !k.namespaced || dependent.namespaced }
+
 type kinds map[schema.GroupVersionKind]*kind
 
 // discover returns the served kinds, except custom and proxied ones. Only the preferred version of each is watched.

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -18,12 +17,7 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
-
-	"github.com/pinnace-io/pinnace/internal/controllers/metadatalist"
 )
-
-// proxiedListTimeout is how long a deletion waits for a group whose extension API server does not respond.
-const proxiedListTimeout = 5 * time.Second
 
 func (c *Collector) process(ctx context.Context, o *object) error {
 	switch {
@@ -105,72 +99,6 @@ func (c *Collector) rereadOwner(ctx context.Context, owner *object) (*object, er
 // staleGraphError returns a Conflict error, so that the object is requeued without logging.
 func staleGraphError(o *object) error {
 	return apierrors.NewConflict(o.kind.resource.GroupResource(), o.name, errors.New("the dependency graph is stale"))
-}
-
-// currentDependents returns an owner's dependents. The result is at least as recent as the owner's resourceVersion, except
-// for unavailable extension API servers. If the watch of a kind has not reached that version, the kind is listed from the server.
-func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[types.UID]*object, error) {
-	dependents := map[types.UID]*object{}
-	for _, source := range c.sources {
-		if err := c.addListedDependents(ctx, source, owner, dependents); err != nil {
-			return nil, err
-		}
-	}
-	if err := c.addProxiedDependents(ctx, owner, dependents); err != nil {
-		return nil, err
-	}
-	synced, err := c.addCustomDependents(ctx, owner, dependents)
-	if err != nil {
-		return nil, err
-	}
-	// Read the graph only after the loop. Otherwise a watch could catch up between the read and hasSeen: its kind would not
-	// be listed, and its new dependents would be missed.
-	for _, dependent := range c.graph.dependentsOf(owner.uid) {
-		if dependents[dependent.uid] == nil {
-			dependents[dependent.uid] = dependent
-		}
-	}
-	if slices.ContainsFunc(synced, func(k *kind) bool { return k.retired.Load() }) {
-		return nil, staleGraphError(owner) // the objects of that kind may have left the graph before it was read
-	}
-	return dependents, nil
-}
-
-func (c *Collector) addListedDependents(ctx context.Context, source *source, owner *object, dependents map[types.UID]*object) error {
-	if source.hasSeen(owner) || (owner.kind.namespaced && !source.kind.namespaced) {
-		return nil
-	}
-	list, err := metadatalist.List(ctx, c.metadata.Resource(source.kind.resource).Namespace(owner.namespace))
-	if err != nil {
-		return err
-	}
-	for i := range list.Items {
-		if dependent := newObject(source.kind, &list.Items[i]); dependent.refersTo(owner.uid) {
-			dependents[dependent.uid] = dependent
-		}
-	}
-	return nil
-}
-
-// addProxiedDependents skips an extension API server that is unavailable. As in Kubernetes, its outage then delays only the owners
-// of the objects that the graph has seen.
-func (c *Collector) addProxiedDependents(ctx context.Context, owner *object, dependents map[types.UID]*object) error {
-	unavailable := map[string]bool{}
-	for _, source := range c.custom.proxied() {
-		if unavailable[source.kind.Group] {
-			continue
-		}
-		listing, cancel := context.WithTimeout(ctx, proxiedListTimeout)
-		err := c.addListedDependents(listing, source, owner, dependents)
-		cancel()
-		switch {
-		case apierrors.IsServiceUnavailable(err), errors.Is(err, context.DeadlineExceeded):
-			unavailable[source.kind.Group] = true
-		case err != nil && !apierrors.IsNotFound(err):
-			return err
-		}
-	}
-	return nil
 }
 
 // collect deletes an object if all its owners are gone. If only some are gone, it removes the references to those owners.
