@@ -99,8 +99,10 @@ func ParseSANs(extensions []pkix.Extension) (sans []SAN, critical bool, err erro
 	return sans, critical, nil
 }
 
-// FirstSANs returns up to limit names in the subjectAltName extension, and the number of all names. It does not decode the others.
+// FirstSANs returns up to limit names in the subjectAltName extension, and the number of all names. It does not decode the others,
+// which include all from the first one that is longer than 1 KiB.
 func FirstSANs(extensions []pkix.Extension, limit int) (sans []SAN, total int, _ error) {
+	const maxNameBytes = 1024
 	for _, extension := range extensions {
 		if !extension.Id.Equal(oidSubjectAltName()) {
 			continue
@@ -113,6 +115,9 @@ func FirstSANs(extensions []pkix.Extension, limit int) (sans []SAN, total int, _
 			var element cryptobyte.String
 			if !names.ReadAnyASN1Element(&element, nil) {
 				return nil, 0, errMalformedSANs
+			}
+			if len(element) > maxNameBytes {
+				limit = 0
 			}
 			if total >= limit {
 				continue

@@ -5,10 +5,8 @@ package certificatesigningrequest
 
 import (
 	"cmp"
-	"crypto/x509"
-	"encoding/pem"
-	"errors"
 	"fmt"
+	"hash/maphash"
 	"strings"
 	"time"
 
@@ -17,9 +15,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
-	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
@@ -28,22 +26,31 @@ const none = "<none>"
 // invalid is the cell text for a subject or SANs that cannot be parsed.
 const invalid = "<invalid>"
 
-// Every table has the wide cells, even if kubectl does not print them, so a request must not be able to make them large.
+// Every table has the wide cells, even if kubectl does not print them, so a request must not be able to make them large or costly.
 const (
-	maxSubjectBytes = 256
-	maxSANs         = 8
-	maxSANBytes     = 128
+	maxSubjectBytes        = 256
+	maxDecodedSubjectBytes = 2048
+	maxSANs                = 8
+	maxSANBytes            = 128
 )
 
 // Columns prints CSRs with kube-apiserver's columns. Wide output adds the requested subject and SANs, and the
 // certificate's expiry.
 type Columns struct {
 	clock clock.PassiveClock
+	// wide caches wideCells by their inputs. Even decoding the base64 of a request takes longer than all the other cells.
+	wide *lru.Cache
+	seed maphash.Seed
 }
+
+// cachedRows limits the cache of wide cells to about 3 MiB.
+const cachedRows = 4096
+
+type wideCells struct{ subject, names, notAfter string }
 
 // NewColumns returns columns that compute ages from the given clock.
 func NewColumns(clk clock.PassiveClock) Columns {
-	return Columns{clock: clk}
+	return Columns{clock: clk, wide: lru.New(cachedRows), seed: maphash.MakeSeed()}
 }
 
 // Definitions implements table.Columns. The column descriptions match kube-apiserver's. kube-apiserver takes them from the
@@ -74,33 +81,47 @@ func (c Columns) Cells(csr *certificatesv1.CertificateSigningRequest) []any {
 	if seconds := csr.Spec.ExpirationSeconds; seconds != nil {
 		requested = duration.HumanDuration(time.Duration(*seconds) * time.Second)
 	}
-	subject, names := requestedNames(csr.Spec.Request)
+	wide := c.wideCellsOf(csr.Spec.Request, csr.Status.Certificate)
 	return []any{
 		csr.Name, table.Age(c.clock, csr.CreationTimestamp), signer, csr.Spec.Username, requested, summary(&csr.Status),
-		subject, names, notAfter(csr.Status.Certificate),
+		wide.subject, wide.names, wide.notAfter,
 	}
+}
+
+func (c Columns) wideCellsOf(request, chain []byte) wideCells {
+	// The seed is secret, so a requester cannot choose a request that would show the names of another.
+	key := [2]uint64{maphash.Bytes(c.seed, request), maphash.Bytes(c.seed, chain)}
+	if cached, found := c.wide.Get(key); found {
+		return cached.(wideCells)
+	}
+	cells := wideCells{notAfter: notAfter(chain)}
+	cells.subject, cells.names = requestedNames(request)
+	c.wide.Add(key, cells)
+	return cells
 }
 
 // requestedNames returns the subject and SANs of a PEM-encoded PKCS #10 request.
 func requestedNames(request []byte) (subject, names string) {
-	parsed, err := certificates.ParseRequest(request)
-	if errors.Is(err, certificates.ErrTooManyElements) {
-		return invalid, invalid
-	}
-	if err != nil {
+	rawSubject, extensions, ok := peekRequest(request)
+	if !ok {
 		return none, none // possible only if the CSR was stored without validation of spec.request
 	}
-	subject, names = invalid, invalid
-	if dn, err := x509name.ParseDN(parsed.RawSubject); err == nil {
-		subject = subjectCell(dn.String())
-	}
-	if sans, total, err := x509name.FirstSANs(parsed.Extensions, maxSANs); err == nil {
+	names = invalid
+	if sans, total, err := x509name.FirstSANs(extensions, maxSANs); err == nil {
 		names = sansCell(sans, total)
 	}
-	return cmp.Or(subject, none), cmp.Or(names, none)
+	return cmp.Or(subjectCell(rawSubject), none), cmp.Or(names, none)
 }
 
-func subjectCell(subject string) string {
+func subjectCell(der []byte) string {
+	if len(der) > maxDecodedSubjectBytes {
+		return fmt.Sprintf("<%d bytes, not shown>", len(der))
+	}
+	dn, err := x509name.ParseDN(der)
+	if err != nil {
+		return invalid
+	}
+	subject := dn.String()
 	if len(subject) <= maxSubjectBytes {
 		return subject
 	}
@@ -128,15 +149,11 @@ func sansCell(sans []x509name.SAN, total int) string {
 
 // notAfter returns the expiry of the first certificate in a chain.
 func notAfter(chain []byte) string {
-	block, _ := pem.Decode(chain)
-	if block == nil {
+	expiry, ok := peekNotAfter(chain)
+	if !ok {
 		return none
 	}
-	certificate, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		return none
-	}
-	return certificate.NotAfter.UTC().Format(time.RFC3339)
+	return expiry.UTC().Format(time.RFC3339)
 }
 
 // summary returns the text of the Condition column. It starts with Denied, Approved or Pending, in that order of precedence.

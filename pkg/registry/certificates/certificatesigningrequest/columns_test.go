@@ -7,8 +7,10 @@ import (
 	"crypto/ed25519"
 	"crypto/x509"
 	"crypto/x509/pkix"
+	"encoding/asn1"
 	"encoding/pem"
 	"fmt"
+	"math/big"
 	"math/rand/v2"
 	"net"
 	"net/url"
@@ -175,14 +177,71 @@ func TestWideCells(t *testing.T) {
 	}
 }
 
+// Allocations stand for the time and memory of a row. They must not grow with what the cells omit.
+func TestCellsDoNotDecodeWhatTheyOmit(t *testing.T) {
+	attributes := slices.Repeat([]pkix.AttributeTypeAndValue{{Type: []int{2, 5, 4, 3}, Value: "web"}}, 1000)
+	longName, err := asn1.Marshal(pkix.Name{ExtraNames: attributes}.ToRDNSequence())
+	require.NoError(t, err)
+	directory, err := asn1.Marshal([]asn1.RawValue{
+		{Class: asn1.ClassContextSpecific, Tag: 4, IsCompound: true, Bytes: longName}, {Class: asn1.ClassContextSpecific, Tag: 2, Bytes: []byte("web")},
+	})
+	require.NoError(t, err)
+	names := slices.Repeat([]string{"web.example.com"}, 1000)
+	issued := requestFor(t, &x509.CertificateRequest{})
+	issued.Status.Certificate = certificateFor(t, &x509.Certificate{DNSNames: names, NotAfter: time.Date(2051, 2, 3, 4, 5, 6, 0, time.UTC)})
+	for name, test := range map[string]struct {
+		csr  *certificatesv1.CertificateSigningRequest
+		want []any
+	}{
+		"SANs":    {requestFor(t, &x509.CertificateRequest{DNSNames: names}), []any{"<none>", strings.Repeat("web.example.com,", 8) + "+992 more", "<none>"}},
+		"subject": {requestFor(t, &x509.CertificateRequest{RawSubject: longName}), []any{"<14004 bytes, not shown>", "<none>", "<none>"}},
+		"directoryName": {
+			requestFor(t, &x509.CertificateRequest{ExtraExtensions: []pkix.Extension{{Id: []int{2, 5, 29, 17}, Value: directory}}}),
+			[]any{"<none>", "+2 more", "<none>"},
+		},
+		"certificate": {issued, []any{"<none>", "<none>", "2051-02-03T04:05:06Z"}},
+	} {
+		var cells []any
+		if got := testing.AllocsPerRun(10, func() { cells = newColumns().Cells(test.csr) }); got > 150 {
+			t.Errorf("%s: a row takes %.0f allocations, want at most 150", name, got)
+		}
+		if d := cmp.Diff(test.want, cells[upstreamColumns:]); d != "" {
+			t.Errorf("%s: cells (-want +got):\n%s", name, d)
+		}
+	}
+}
+
+func TestWideCellsAreCachedByContent(t *testing.T) {
+	columns := newColumns()
+	csr, other := requestFor(t, &x509.CertificateRequest{DNSNames: []string{"a.test"}}), requestFor(t, &x509.CertificateRequest{DNSNames: []string{"b.test"}})
+	if got := testing.AllocsPerRun(10, func() { columns.Cells(csr) }); got > 15 {
+		t.Errorf("a repeated row takes %.0f allocations, want at most 15", got)
+	}
+	csr.Status.Certificate = gen.RobotCertificate()
+	got := slices.Concat(columns.Cells(other)[upstreamColumns:], columns.Cells(csr)[upstreamColumns:])
+	if d := cmp.Diff([]any{"<none>", "b.test", "<none>", "<none>", "a.test", robotExpiry(t)}, got); d != "" {
+		t.Errorf("cells of CSRs with the same metadata (-want +got):\n%s", d)
+	}
+}
+
+func certificateFor(t testing.TB, template *x509.Certificate) []byte {
+	t.Helper()
+	template.SerialNumber = big.NewInt(1)
+	public, key, err := ed25519.GenerateKey(nil)
+	require.NoError(t, err)
+	der, err := x509.CreateCertificate(nil, template, template, public, key)
+	require.NoError(t, err)
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+}
+
 func BenchmarkCellsOfManyNames(b *testing.B) {
 	template := &x509.CertificateRequest{Subject: pkix.Name{CommonName: "web"}}
 	for i := range 100 {
 		template.DNSNames = append(template.DNSNames, fmt.Sprintf("web-%d.shop.svc.cluster.local", i))
 	}
-	csr, columns := requestFor(b, template), newColumns()
+	csr := requestFor(b, template)
 	for b.Loop() {
-		columns.Cells(csr)
+		newColumns().Cells(csr)
 	}
 }
 
