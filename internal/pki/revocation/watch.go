@@ -91,7 +91,10 @@ func (f *follower) listAndWatch(ctx context.Context) error {
 			}
 			return r.revision <= s.revision
 		})
-		var repeat <-chan time.Time
+		var (
+			repeat  <-chan time.Time
+			updated <-chan struct{} // without a pending read, an event need not wake this loop
+		)
 		if len(pending) > 0 {
 			// Extend the timeout by the latency of the read, so that a slow etcd member is not treated as unresponsive.
 			if r := pending[0]; time.Since(r.ended) > confirmPeriod+r.ended.Sub(r.began) {
@@ -101,7 +104,7 @@ func (f *follower) listAndWatch(ctx context.Context) error {
 			case progressWanted <- struct{}{}:
 			default:
 			}
-			repeat = time.After(progressPeriod)
+			repeat, updated = time.After(progressPeriod), s.updated
 		}
 		select {
 		case r := <-reads:
@@ -119,7 +122,7 @@ func (f *follower) listAndWatch(ctx context.Context) error {
 			}
 		case err := <-watchEnded:
 			return err
-		case <-s.updated:
+		case <-updated:
 		case <-repeat:
 		}
 	}
