@@ -90,7 +90,7 @@ func (a *attempt) admit(ctx context.Context, w write, seconds **int32, prepare f
 		}
 	}
 	limit()
-	attributes := a.attributes(ctx, w)
+	attributes := w.attributes(ctx, a.dryRun)
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (a *attempt) admit(ctx context.Context, w write, seconds **int32, prepare f
 // also refuses it. Other changes have no effect.
 func (a *attempt) admitUpdate(ctx context.Context, by user.Info, subresource string, request, old *certificatesv1.CertificateSigningRequest) error {
 	mutated := request.DeepCopy()
-	attributes := a.attributes(ctx, a.csrWrite(by, subresource, mutated, old))
+	attributes := a.csrWrite(by, subresource, mutated, old).attributes(ctx, a.dryRun)
 	if err := a.Admission.mutate(ctx, attributes); err != nil {
 		return err
 	}

@@ -27,8 +27,8 @@ type write struct {
 	object, old                 runtime.Object
 }
 
-func (a *attempt) pkiKind(kind string) schema.GroupVersionKind {
-	return schema.GroupVersionKind{Group: a.Group, Version: pkiv1alpha1.GroupVersion.Version, Kind: kind}
+func (c *Config) pkiKind(kind string) schema.GroupVersionKind {
+	return schema.GroupVersionKind{Group: c.Group, Version: pkiv1alpha1.GroupVersion.Version, Kind: kind}
 }
 
 func (a *attempt) csrWrite(by user.Info, subresource string, csr *certificatesv1.CertificateSigningRequest, old runtime.Object) write {
@@ -36,9 +36,9 @@ func (a *attempt) csrWrite(by user.Info, subresource string, csr *certificatesv1
 	return write{by: by, kind: kind, resource: csrResource, subresource: subresource, name: csr.Name, object: csr, old: old}
 }
 
-func (a *attempt) attributes(ctx context.Context, w write) admission.Attributes {
+func (w write) attributes(ctx context.Context, isDryRun bool) admission.Attributes {
 	var dryRun []string
-	if a.dryRun {
+	if isDryRun {
 		dryRun = []string{metav1.DryRunAll}
 	}
 	const metaVersion = "meta.k8s.io/v1"
@@ -48,7 +48,7 @@ func (a *attempt) attributes(ctx context.Context, w write) admission.Attributes 
 		operation, options = admission.Update, &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: metaVersion, Kind: "UpdateOptions"}, DryRun: dryRun}
 	}
 	return auditedAttributes{ctx: ctx, Attributes: admission.NewAttributesRecord(w.object, w.old, w.kind, "", w.name,
-		w.kind.GroupVersion().WithResource(w.resource), w.subresource, operation, options, a.dryRun, w.by)}
+		w.kind.GroupVersion().WithResource(w.resource), w.subresource, operation, options, isDryRun, w.by)}
 }
 
 // auditedAttributes copies the annotations of admission plugins to the audit event. All the writes of a request share

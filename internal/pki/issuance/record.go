@@ -20,7 +20,7 @@ func (a *attempt) record(ctx context.Context, record *pkiv1alpha1.IssuedCertific
 		return a.Recorder.CheckKey(ctx, a.result.Certificate)
 	}
 	recorder := a.Recorder
-	recorder.Records.API = directRecords{recorder.Records.API, a}
+	recorder.Records.API = directRecords{recorder.Records.API, a.Config}
 	return recorder.Record(ctx, a.result.Certificate, record, func() error {
 		if err := a.checkKeyTrusted(ctx, a.signer); err != nil || a.grant == nil {
 			return err
@@ -29,23 +29,30 @@ func (a *attempt) record(ctx context.Context, record *pkiv1alpha1.IssuedCertific
 	})
 }
 
-// directRecords creates a record by calling admission and the store, which saves a request.
+// directRecords creates a record as part of the current request, whose audit event and response get what admission adds.
 type directRecords struct {
 	typed.IssuedCertificateInterface
-	attempt *attempt
+	config *Config
 }
 
 func (d directRecords) Create(
 	ctx context.Context, record *pkiv1alpha1.IssuedCertificate, options metav1.CreateOptions,
 ) (*pkiv1alpha1.IssuedCertificate, error) {
-	a, record := d.attempt, record.DeepCopy()
-	attributes := a.attributes(ctx, write{
-		by: requestctx.ServerUser(), kind: a.pkiKind("IssuedCertificate"), resource: "issuedcertificates", name: record.Name, object: record,
-	})
-	if err := a.Admission.mutate(ctx, attributes); err != nil {
+	return d.config.CreateRecord(ctx, record, options)
+}
+
+// CreateRecord creates a record as the server's user by calling admission and the store, which saves a request.
+func (c *Config) CreateRecord(
+	ctx context.Context, record *pkiv1alpha1.IssuedCertificate, options metav1.CreateOptions,
+) (*pkiv1alpha1.IssuedCertificate, error) {
+	record = record.DeepCopy()
+	attributes := write{
+		by: requestctx.ServerUser(), kind: c.pkiKind("IssuedCertificate"), resource: "issuedcertificates", name: record.Name, object: record,
+	}.attributes(ctx, false)
+	if err := c.Admission.mutate(ctx, attributes); err != nil {
 		return nil, err
 	}
-	validate := func(ctx context.Context, _ runtime.Object) error { return a.Admission.validate(ctx, attributes) }
-	_, err := a.RecordStore.Create(requestctx.WithServerUser(ctx), record, validate, &options)
+	validate := func(ctx context.Context, _ runtime.Object) error { return c.Admission.validate(ctx, attributes) }
+	_, err := c.RecordStore.Create(requestctx.WithServerUser(ctx), record, validate, &options)
 	return record, err
 }

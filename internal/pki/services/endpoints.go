@@ -32,7 +32,9 @@ func (s *Services) ExtendEndpoints(group string, storage map[string]rest.Storage
 	case certificatesv1.GroupName:
 		s.checker.Bundles, _ = storage["clustertrustbundles"].(rest.Lister)
 		return extend(storage, "certificatesigningrequests/status", func(status certificatesigningrequest.StatusEndpoint) rest.Storage {
-			return certificatesigningrequest.CountIssued(certrecords.WithRecording(status, s.recorder()))
+			recorder := s.recorder()
+			recorder.Records.API = &s.csrRecords
+			return certificatesigningrequest.CountIssued(certrecords.WithRecording(status, recorder))
 		})
 	case pkiv1alpha1.GroupName:
 		return s.extendPKI(storage, config)
@@ -88,6 +90,9 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 			EquivalentResourceMapper: config.EquivalentResourceRegistry,
 		}},
 		Signers: s.signers, Authorities: authorities, SingleReplica: c.EmbeddedEtcd, Recorder: s.recorder(), RecordStore: records,
+	}
+	if config.AuditBackend == nil { // only a request gives a record its own audit event
+		s.csrRecords.direct = &issuances
 	}
 	tokens := grants.RefuseTokens
 	if s.enrollment != nil {

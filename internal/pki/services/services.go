@@ -76,6 +76,7 @@ type Services struct {
 	config        Config
 	catalog       *cacontroller.Catalog
 	records       certrecords.Client
+	csrRecords    csrRecords
 	revocations   *revocation.Mirror
 	index         *revocation.Index
 	crls          *revocation.CRLs
@@ -114,6 +115,7 @@ func New(c Config) (*Services, error) {
 		return nil, err
 	}
 	s.records = certrecords.Client{API: client.IssuedCertificates()}
+	s.csrRecords.IssuedCertificateInterface = s.records.API
 	s.index = revocation.NewIndex(s.records, c.EmbeddedEtcd)
 	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: c.Clock, Lifetime: c.CRLLifetime}
 	s.checker = &grants.Checker{Catalog: s.catalog, Revocations: s.revocations, CRLLifetime: c.CRLLifetime, Clock: c.Clock}
