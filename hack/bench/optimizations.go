@@ -34,6 +34,7 @@ func optimizations() []optimization {
 		{"Interning", "internal/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
+		{"Direct records", "internal/pki/services/endpoints.go", "s.csrRecords.direct = &issuances", ""},
 		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
 	}
 }
@@ -80,10 +81,11 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 		return issueThroughCSRs(nodes, 16)(ctx, s)
 	}
 	return []trial{
-		requestTrial("status, protobuf", "Non-validating type converter", "Comparing only changes", "Interning"),
-		requestTrial("strategic merge patch", "Patches without managedFields"),
-		requestTrial("apply, new", "One YAML parse"),
-		requestTrial("apply, new image", "One YAML parse", "No needless pruning"),
+		requestTrial(realistic, "status, protobuf", "Non-validating type converter", "Comparing only changes", "Interning"),
+		requestTrial(realistic, "strategic merge patch", "Patches without managedFields"),
+		requestTrial(realistic, "apply, new", "One YAML parse"),
+		requestTrial(realistic, "apply, new image", "One YAML parse", "No needless pruning"),
+		requestTrial(csr, "store its certificate", "Direct records"),
 		{name: "30 informers start, protobuf", run: informersStart(protobufType), server: pinnace, shows: []string{"List cache"}},
 		{name: "30 informers start, JSON", run: informersStart(jsonType), server: pinnace, shows: []string{"List cache"}},
 		{name: "Clients poll, protobuf", run: clientsPoll, server: pinnace, shows: []string{"List cache"}},

@@ -11,10 +11,10 @@ import (
 	"slices"
 )
 
-// requestTrial returns the trial of a request about the realistic DaemonSet.
-func requestTrial(verb string, shows ...string) trial {
-	all := daemonSetOperations(realistic)
-	op := all[slices.IndexFunc(all, func(op *operation) bool { return op.verb == verb })]
+// requestTrial returns the trial of one of the operations.
+func requestTrial(of subject, verb string, shows ...string) trial {
+	all := operations()
+	op := all[slices.IndexFunc(all, func(op *operation) bool { return op.subject == of && op.verb == verb })]
 	return trial{name: op.name(), op: op, server: pinnace, shows: shows}
 }
 
