@@ -28,7 +28,6 @@ func optimizations() []optimization {
 		{"Non-validating type converter", "internal/apiserver/fieldmanager/unvalidated/converter.go",
 			"return typed.AsTypedUnvalidated(content, empty.Schema(), empty.TypeRef()), nil", "return typed.AsTyped(content, empty.Schema(), empty.TypeRef(), options...)"},
 		{"Comparing only changes", "internal/apiserver/fieldmanager/unvalidated/converter.go", "content = changes.Only(content, object)", ""},
-		{"Patches without managedFields", "internal/apiserver/endpoints/installer.go", "group.UnsafeConvertor = fieldmanager.HideFromPatches(group.UnsafeConvertor)", ""},
 		{"One YAML parse", "internal/apiserver/fieldmanager/apply/endpoint.go", `query.Set("fieldValidation", metav1.FieldValidationIgnore)`, ""},
 		{"No needless pruning", "internal/apiserver/fieldmanager/apply/storage.go", "r.hideKeptFields(document.ObjectMeta(stored))", ""},
 		{"Interning", "internal/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
@@ -82,7 +81,6 @@ func trials(from seeds, nodes *nodeRequests) []trial {
 	}
 	return []trial{
 		requestTrial(realistic, "status, protobuf", "Non-validating type converter", "Comparing only changes", "Interning"),
-		requestTrial(realistic, "strategic merge patch", "Patches without managedFields"),
 		requestTrial(realistic, "apply, new", "One YAML parse"),
 		requestTrial(realistic, "apply, new image", "One YAML parse", "No needless pruning"),
 		requestTrial(csr, "store its certificate", "Direct records"),

@@ -187,7 +187,6 @@ func (i installer) installVersion(a API, gv schema.GroupVersion, converter manag
 	crds.Adapt(group)
 	i.prepareHandlers(a, group)
 	if a.ServedAsStored {
-		group.UnsafeConvertor = fieldmanager.HideFromPatches(group.UnsafeConvertor)
 		group.Admit = apply.Admission(group.Admit)
 	}
 	resources, err := i.installREST(group, i.server.Handler.GoRestfulContainer)

@@ -26,7 +26,6 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 
-	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/apply"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -40,10 +39,6 @@ func TestOwnershipMatchesUpstream(t *testing.T) {
 		"all-steps": s.optimized,
 		"type-converter": s.plainWith(func(group *genericapi.APIGroupVersion, install func() *restful.WebService) {
 			group.TypeConverter = s.converter
-			install()
-		}),
-		"patches": s.plainWith(func(group *genericapi.APIGroupVersion, install func() *restful.WebService) {
-			group.UnsafeConvertor = fieldmanager.HideFromPatches(group.UnsafeConvertor)
 			install()
 		}),
 		"applies": s.plainWith(func(group *genericapi.APIGroupVersion, install func() *restful.WebService) {
