@@ -75,7 +75,7 @@ func New(discovery discovery.ServerResourcesInterfaceWithContext, metadata metad
 }
 
 // WithChanges lets the collector ask a tracker of the server's etcd whether its watches are current. Without one, each foreground
-// or orphan deletion lists most kinds. Call it before Run.
+// or orphan deletion lists all kinds. Call it before Run.
 func (c *Collector) WithChanges(tracker *changes.Tracker) *Collector {
 	c.changes = tracker
 	return c

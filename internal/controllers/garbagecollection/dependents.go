@@ -53,13 +53,13 @@ func (c *Collector) currentDependents(ctx context.Context, owner *object) (map[t
 // awaitWatches gives the watches a quarter of a second to be shown current. That normally takes one round trip to etcd, while a
 // list takes time for every unrelated object.
 func (c *Collector) awaitWatches(ctx context.Context, owner *object) {
-	if owner.kind.proxied() {
+	if !c.isInEtcd(owner.kind) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, slowAfter) // a progress request blocks while etcd is unreachable
 	defer cancel()
 	behind := slices.DeleteFunc(append(c.custom.all(), c.sources...), func(s *source) bool {
-		return s.kind.proxied() || !owner.kind.canOwn(s.kind)
+		return !c.isInEtcd(s.kind) || !owner.kind.canOwn(s.kind)
 	})
 	backoff := wait.Backoff{Duration: 250 * time.Microsecond, Factor: 2, Steps: 11}
 	_ = wait.ExponentialBackoffWithContext(ctx, backoff, func(ctx context.Context) (bool, error) { // the caller lists the rest
@@ -70,9 +70,14 @@ func (c *Collector) awaitWatches(ctx context.Context, owner *object) {
 	})
 }
 
+// isInEtcd reports whether a kind is known to be in the server's etcd. An own store or an extension API server has other versions.
+func (c *Collector) isInEtcd(k *kind) bool {
+	return !k.proxied() && c.changes.Tracks(k.resource.GroupResource())
+}
+
 // hasSeen reports whether the graph contains every change to a source's kind up to an owner's resourceVersion.
 func (c *Collector) hasSeen(s *source, owner *object) bool {
-	if s.kind.proxied() || owner.kind.proxied() {
+	if !c.isInEtcd(s.kind) || !c.isInEtcd(owner.kind) {
 		return false // the versions of two databases cannot be compared
 	}
 	seen := s.reflector.LastSyncResourceVersion()

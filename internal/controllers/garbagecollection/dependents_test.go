@@ -68,13 +68,12 @@ func (s fakeStorage) RequestWatchProgress(context.Context) error {
 	return nil
 }
 
-// track gives the fixture a tracker for Dependents, and optionally makes them a custom kind.
+// track lets the tracker follow Dependents, and optionally makes them a custom kind.
 func (f *raceFixture) track(custom bool) *fakeEtcd {
 	etcd := &fakeEtcd{fixture: f, events: watch.NewRaceFreeFake()}
 	resource := resourceOf("Dependent").GroupResource()
-	f.changes = &changes.Tracker{}
-	tracked, _ := f.changes.Track(resource, "/dependents", fakeStorage{etcd: etcd})
-	w, err := tracked.Watch(f.t.Context(), "/dependents", storage.ListOptions{ProgressNotify: true, ResourceVersion: "1"})
+	tracked, _ := f.changes.Track(resource, "/Dependent", fakeStorage{etcd: etcd})
+	w, err := tracked.Watch(f.t.Context(), "/Dependent", storage.ListOptions{ProgressNotify: true, ResourceVersion: "1"})
 	require.NoError(f.t, err)
 	f.t.Cleanup(w.Stop)
 	go func() {
@@ -136,5 +135,30 @@ func TestNewDependentIsFound(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+// An own store counts its versions apart from etcd, so a higher version says nothing about its watch.
+func TestDependentInAnotherDatabaseIsFound(t *testing.T) {
+	for _, inEtcd := range []string{"Owner", "Dependent"} {
+		t.Run("only the "+inEtcd+" is in etcd", func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newRaceFixture(t)
+				f.changes = &changes.Tracker{}
+				f.changes.Track(resourceOf(inEtcd).GroupResource(), "/"+inEtcd, nil)
+				f.revision = 1000
+				f.observe(f.store("Dependent", "unrelated", ""))
+				f.store("Dependent", "dependent", "", "owner")
+				f.revision = 1
+				f.observe(f.store("Owner", "owner", metav1.FinalizerOrphanDependents))
+
+				began := time.Now()
+				dependents, err := f.currentDependents(t.Context(), f.graph.get("owner"))
+				require.NoError(t, err)
+				if waited := time.Since(began); dependents["dependent"] == nil || waited > 0 {
+					t.Errorf("found %v after %v, want the dependent at once", dependents, waited)
+				}
+			})
+		})
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/etcd/changes"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -42,8 +43,9 @@ func resourceOf(kind string) schema.GroupVersionResource {
 func newRaceFixture(t *testing.T) *raceFixture {
 	t.Helper()
 	f := &raceFixture{t: t, client: metadatafake.NewSimpleMetadataClient(metadatafake.NewTestScheme()), watches: map[string]*watch.FakeWatcher{}, revision: 1}
-	f.Collector = &Collector{metadata: f.client, kinds: kinds{}, graph: newGraph(func(types.UID) {})}
+	f.Collector = &Collector{metadata: f.client, kinds: kinds{}, graph: newGraph(func(types.UID) {}), changes: &changes.Tracker{}}
 	for _, name := range []string{"Owner", "Dependent"} {
+		f.changes.Track(resourceOf(name).GroupResource(), "/"+name, nil)
 		k := &kind{GroupVersionKind: resourceOf(name).GroupVersion().WithKind(name), resource: resourceOf(name), namespaced: true, watched: true}
 		events := watch.NewFake()
 		s := &source{graph: f.graph, kind: k, listed: make(chan struct{})}

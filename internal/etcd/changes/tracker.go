@@ -42,6 +42,9 @@ func (t *Tracker) Track(resource schema.GroupResource, prefix string, inner stor
 	}
 }
 
+// Tracks reports whether a watch cache follows a resource, whose resourceVersions are then revisions of this etcd.
+func (t *Tracker) Tracks(resource schema.GroupResource) bool { return len(t.storesOf(resource)) > 0 }
+
 // Unchanged reports whether it is certain that no object of a resource was written after one resourceVersion, up to and including
 // another.
 func (t *Tracker) Unchanged(resource schema.GroupResource, after, upTo string) bool {
