@@ -66,6 +66,9 @@ func NewMonitor(ctx context.Context, kv clientv3.KV, prefix string) (_ *Monitor,
 // Done is closed when the server must stop.
 func (m *Monitor) Done() <-chan struct{} { return m.done }
 
+// Stale reports whether the server refuses requests because etcd has gone back. The receiver may be nil.
+func (m *Monitor) Stale() bool { return m != nil && m.stale.Load() }
+
 // BeforeRelist returns the hook for the revocations of a server that has grants. That server stops only once the hold
 // is stored, because its next process cannot tell that etcd went back.
 func (m *Monitor) BeforeRelist(hold Hold) func(ctx context.Context, wentBack bool) error {

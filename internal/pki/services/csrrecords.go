@@ -21,13 +21,15 @@ type csrRecords struct {
 	typed.IssuedCertificateInterface
 	// direct, if set, replaces the request, whose encoding, filters and field tracking cost as much as the write itself.
 	direct *issuance.Config
+	// stale reports whether the HTTP filters would refuse the request.
+	stale func() bool
 }
 
 // Create implements typed.IssuedCertificateInterface.
 func (c *csrRecords) Create(
 	caller context.Context, record *pkiv1alpha1.IssuedCertificate, options metav1.CreateOptions,
 ) (*pkiv1alpha1.IssuedCertificate, error) {
-	if c.direct == nil {
+	if c.direct == nil || c.stale() {
 		return c.IssuedCertificateInterface.Create(caller, record, options)
 	}
 	// With the caller's values, admission's warnings would reach the signer, and a full database would take this for a write to /status.

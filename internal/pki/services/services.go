@@ -115,7 +115,7 @@ func New(c Config) (*Services, error) {
 		return nil, err
 	}
 	s.records = certrecords.Client{API: client.IssuedCertificates()}
-	s.csrRecords.IssuedCertificateInterface = s.records.API
+	s.csrRecords = csrRecords{IssuedCertificateInterface: s.records.API, stale: c.Rollback.Stale}
 	s.index = revocation.NewIndex(s.records, c.EmbeddedEtcd)
 	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: c.Clock, Lifetime: c.CRLLifetime}
 	s.checker = &grants.Checker{Catalog: s.catalog, Revocations: s.revocations, CRLLifetime: c.CRLLifetime, Clock: c.Clock}

@@ -1,0 +1,34 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/issuance"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
+)
+
+type refusingRecords struct {
+	typed.IssuedCertificateInterface
+}
+
+func (refusingRecords) Create(context.Context, *pkiv1alpha1.IssuedCertificate, metav1.CreateOptions) (*pkiv1alpha1.IssuedCertificate, error) {
+	return nil, rollback.ErrWentBack
+}
+
+// etcd can go back after the signer's request has passed the filters.
+func TestNoDirectRecordWithStaleCaches(t *testing.T) {
+	t.Parallel()
+	records := csrRecords{refusingRecords{}, &issuance.Config{}, func() bool { return true }}
+	if _, err := records.Create(t.Context(), &pkiv1alpha1.IssuedCertificate{}, metav1.CreateOptions{}); !errors.Is(err, rollback.ErrWentBack) {
+		t.Errorf("got the error %v, want the refusal of the filters", err)
+	}
+}
