@@ -97,10 +97,18 @@ func updateImage(o *object) (request, error) {
 }
 
 // updateDaemonSetStatus is the DaemonSet controller's call of UpdateStatus when a pod's readiness changes.
-func updateDaemonSetStatus(o *object) (request, error) {
+func updateDaemonSetStatus(o *object) (request, error) { return reportStatus(o, true) }
+
+// firstDaemonSetStatus is unconditional, because aggregated mode may have added a condition since the creation.
+func firstDaemonSetStatus(o *object) (request, error) { return reportStatus(o, false) }
+
+func reportStatus(o *object, conditional bool) (request, error) {
 	const nodes = 100
 	var set appsv1.DaemonSet
 	return o.update(&set, "/status", "kube-controller-manager", func() error {
+		if !conditional {
+			set.ResourceVersion = ""
+		}
 		ready := set.Status.NumberReady%(nodes-1) + 1
 		set.Status = appsv1.DaemonSetStatus{
 			ObservedGeneration: set.Generation, DesiredNumberScheduled: nodes, CurrentNumberScheduled: nodes, UpdatedNumberScheduled: nodes,

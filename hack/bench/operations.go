@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 )
@@ -26,6 +27,8 @@ type operation struct {
 	blocks int
 	// after is the operation that an object must have had before. If it is nil, each request gets a new object.
 	after *operation
+	// then is optional. The objects get it right after the row, without being measured.
+	then *operation
 	// repeats is set if an object can get the request again. All blocks then use the same objects.
 	repeats bool
 	targets targets
@@ -49,10 +52,13 @@ func operations() []*operation {
 func daemonSetOperations(size subject) []*operation {
 	create := &operation{verb: "create", blocks: 24, encode: createDaemonSet}
 	apply := &operation{verb: "apply, new", blocks: 12, encode: applyDaemonSet, targets: targets{0.6, 0}}
-	// A running DaemonSet has a status, and so a second field manager.
-	running := &operation{subject: size, verb: "first status", after: apply, encode: updateDaemonSetStatus}
+	// A running DaemonSet has a status, and so a second field manager. Without a status, aggregated mode would mark it as stalled
+	// during a later row.
+	for _, op := range []*operation{create, apply} {
+		op.then = &operation{subject: size, verb: "first status after " + op.verb, after: op, encode: firstDaemonSetStatus}
+	}
 	repeated := func(verb string, blocks int, encode func(*object) (request, error), t targets) *operation {
-		return &operation{verb: verb, blocks: blocks, after: running, repeats: true, encode: encode, targets: t}
+		return &operation{verb: verb, blocks: blocks, after: apply.then, repeats: true, encode: encode, targets: t}
 	}
 	all := []*operation{
 		create,
@@ -64,7 +70,7 @@ func daemonSetOperations(size subject) []*operation {
 		repeated("strategic merge patch", 12, patchImage, targets{0.5, 1}),
 		repeated("get, protobuf", 64, get(protobufType), targets{}),
 		repeated("get, JSON", 64, get(jsonType), targets{}),
-		{verb: "delete", blocks: create.blocks, after: create, encode: remove},
+		{verb: "delete", blocks: create.blocks, after: create.then, encode: remove},
 	}
 	for _, op := range all {
 		op.subject = size
@@ -102,11 +108,13 @@ func clusterOperations() []*operation {
 	return []*operation{
 		{subject: small, verb: "list of 500, JSON", blocks: 3,
 			prepare: func(ctx context.Context, s *side) error {
-				creates := make([]request, listed)
+				creates, statuses := make([]request, listed), make([]request, listed)
 				for i := range creates {
 					creates[i] = sets(s).create(i)
+					statuses[i] = request{method: http.MethodPatch, path: sets(s).object(i) + "/status", contentType: "application/merge-patch+json",
+						body: []byte(`{"status": {"desiredNumberScheduled": 1}}`)}
 				}
-				return s.users[0].closedLoop(ctx, concurrentClients, creates)
+				return errors.Join(s.users[0].closedLoop(ctx, concurrentClients, creates), s.users[0].closedLoop(ctx, concurrentClients, statuses))
 			},
 			encode:   func(o *object) (request, error) { return request{method: http.MethodGet, path: sets(o.side).path}, nil },
 			exchange: func(ctx context.Context, c *client, _ *object, r request) ([]byte, error) { return nil, c.do(ctx, r) }},

@@ -104,17 +104,24 @@ func (s *side) take(ctx context.Context, op *operation, n int) ([]*object, error
 	}
 	key := op.after.name()
 	if missing := n - len(s.stock[key]); missing > 0 {
-		earlier, err := s.begin(ctx, op.after, missing, 1)
-		if err != nil {
+		if err := s.sendUnmeasured(ctx, op.after, missing); err != nil {
 			return nil, err
-		}
-		if _, err := earlier.send(ctx, missing, concurrentClients); err != nil {
-			return nil, fmt.Errorf("%s: %w", key, err)
 		}
 	}
 	taken := s.stock[key][:n:n]
 	s.stock[key] = s.stock[key][n:]
 	return taken, nil
+}
+
+func (s *side) sendUnmeasured(ctx context.Context, op *operation, n int) error {
+	r, err := s.begin(ctx, op, n, 1)
+	if err != nil {
+		return err
+	}
+	if _, err := r.send(ctx, n, concurrentClients); err != nil {
+		return fmt.Errorf("%s: %w", op.name(), err)
+	}
+	return nil
 }
 
 func (s *side) newObjects(of subject, n int) ([]*object, error) {

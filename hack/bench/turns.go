@@ -91,7 +91,12 @@ func (p pair) compare(ctx context.Context, op *operation, blocks int, around fun
 		out.costs[i] = p[i].perRequest(seconds[i], out.requests)
 		out.costs[i].latency, _ = percentiles(took)
 	}
-	return out, nil
+	if op.then == nil {
+		return out, nil
+	}
+	return out, p.each(ctx, func(ctx context.Context, i int) error {
+		return p[i].sendUnmeasured(ctx, op.then, len(p[i].stock[op.name()]))
+	})
 }
 
 // takeTurns gives each of two parties a number of turns, in alternating order, so that drift affects both alike.
