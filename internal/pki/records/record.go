@@ -29,7 +29,6 @@ import (
 // These limits keep a record within etcd's size limit, even if an external signer stores a huge certificate in a CSR.
 const (
 	maxTextBytes        = 1024
-	maxSANs             = 100
 	maxCertificateBytes = 256 << 10
 )
 
@@ -160,7 +159,7 @@ func Name(der []byte) string {
 }
 
 func truncateSANs(sans []string) (truncated []string) {
-	for _, san := range sans[:min(len(sans), maxSANs)] {
+	for _, san := range sans[:min(len(sans), certs.MaxRecordedSANs)] {
 		truncated = append(truncated, truncate(san))
 	}
 	return truncated

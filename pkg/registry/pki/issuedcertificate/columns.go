@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
@@ -48,7 +49,10 @@ func (c Columns) Cells(record *pkiv1alpha1.IssuedCertificate) []any {
 	const none = "<none>"
 	spec := record.Spec
 	names := strings.Join(spec.SubjectAltNames[:min(len(spec.SubjectAltNames), maxShownSANs)], ",")
-	if more := len(spec.SubjectAltNames) - maxShownSANs; more > 0 {
+	switch more := len(spec.SubjectAltNames) - maxShownSANs; {
+	case len(spec.SubjectAltNames) >= certs.MaxRecordedSANs:
+		names += fmt.Sprintf(" + %d or more...", more)
+	case more > 0:
 		names += fmt.Sprintf(" + %d more...", more)
 	}
 	request := spec.Request.Name

@@ -4,6 +4,7 @@
 package issuedcertificate
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -57,6 +58,16 @@ func TestStrategy(t *testing.T) {
 	record.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Namespace", Name: "a", UID: "1"}}
 	wantFields(t, s.Validate(server, record), "metadata.ownerReferences", "spec.serialNumber")
 	wantFields(t, s.ValidateUpdate(server, record, newRecord()), "metadata.ownerReferences", "spec")
+}
+
+// A full list may have been cut, so the row must not claim an exact count.
+func TestColumnsOfAFullRecord(t *testing.T) {
+	record := newRecord()
+	record.Spec.SubjectAltNames = slices.Repeat([]string{"DNS:a"}, 100)
+	got := NewColumns(clocktesting.NewFakePassiveClock(issued)).Cells(record)[2]
+	if want := "DNS:a,DNS:a,DNS:a + 97 or more..."; got != want {
+		t.Errorf("the SANs are shown as %q, want %q", got, want)
+	}
 }
 
 func TestColumns(t *testing.T) {
