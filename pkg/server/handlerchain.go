@@ -28,8 +28,8 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	}
 	streams := endpoints.Streams(c.Served)
 	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, streams)
-	handler = endpoints.WithWatchRoutes(handler, c.watches)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
+	handler = endpoints.WithWatchRoutes(handler, c.watches) // each filter that a watch passes stays on its stack
 	if c.proxied {
 		handler = readiness.WithDiscoveryOnlyWhenReady(handler, config.Serializer)
 		handler = c.failover.TrackWatches(handler)
