@@ -51,7 +51,7 @@ func operations() []*operation {
 
 func daemonSetOperations(size subject) []*operation {
 	create := &operation{verb: "create", blocks: 24, encode: createDaemonSet}
-	apply := &operation{verb: "apply, new", blocks: 12, encode: applyDaemonSet, targets: targets{0.6, 0}}
+	apply := &operation{verb: "apply, new", blocks: 20, encode: applyDaemonSet, targets: targets{0.6, 0}}
 	// A running DaemonSet has a status, and so a second field manager. Without a status, aggregated mode would mark it as stalled
 	// during a later row.
 	for _, op := range []*operation{create, apply} {
@@ -63,11 +63,11 @@ func daemonSetOperations(size subject) []*operation {
 	all := []*operation{
 		create,
 		apply,
-		repeated("apply, unchanged", 10, applyDaemonSet, targets{0.6, 1}),
-		repeated("apply, new image", 10, applyImage, targets{0.6, 1}),
-		repeated("status, protobuf", 12, updateDaemonSetStatus, targets{0.5, 1}),
-		repeated("update, protobuf", 12, updateImage, targets{0.5, 1}),
-		repeated("strategic merge patch", 12, patchImage, targets{0.5, 1}),
+		repeated("apply, unchanged", 20, applyDaemonSet, targets{0.6, 1}),
+		repeated("apply, new image", 20, applyImage, targets{0.6, 1}),
+		repeated("status, protobuf", 32, updateDaemonSetStatus, targets{0.5, 1}),
+		repeated("update, protobuf", 32, updateImage, targets{0.5, 1}),
+		repeated("strategic merge patch", 32, patchImage, targets{0.5, 1}),
 		repeated("get, protobuf", 64, get(protobufType), targets{}),
 		repeated("get, JSON", 64, get(jsonType), targets{}),
 		{verb: "delete", blocks: create.blocks, after: create.then, encode: remove},
