@@ -4,7 +4,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -245,12 +244,6 @@ func image(_, turn string) []byte {
 
 func imageByIndex(_, turn string) []byte {
 	return fmt.Appendf(nil, `[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "registry.example/agent:%s"}]`, turn)
-}
-
-func status(name, turn string) []byte {
-	object := bytes.TrimSuffix(fullDaemonSet(name, "0"), []byte("}"))
-	return fmt.Appendf(object, `, "status": {"observedGeneration": %s,
-		"desiredNumberScheduled": 9, "currentNumberScheduled": 9, "numberMisscheduled": 0, "numberReady": 8}}`, turn)
 }
 
 const (

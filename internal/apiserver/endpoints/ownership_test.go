@@ -30,7 +30,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-var sequences = flag.Int("sequences", 12, "number of random sequences in TestOwnershipMatchesUpstream") //nolint:gochecknoglobals // a test flag
+var sequences = flag.Int("sequences", 12, "number of random sequences in TestOwnershipMatchesUpstream")
 
 // Several managers write one DaemonSet through each server. The responses, and what admission sees, must be those of the plain routes.
 func TestOwnershipMatchesUpstream(t *testing.T) {
