@@ -94,7 +94,7 @@ func TestNoUserRepeatsARequestByName(t *testing.T) {
 	for _, r := range server.requests {
 		// Preparing an object is not measured, and may use the verb of its row.
 		key := fmt.Sprint(r.user, r.method, r.path, r.query)
-		if r.method == http.MethodPost || r.user == "bench-0" && strings.Contains(r.path, "daemonsets") && r.method != http.MethodGet {
+		if r.method == http.MethodPost || (r.user == "bench-0" && strings.Contains(r.path, "daemonsets") && r.method != http.MethodGet) {
 			continue
 		}
 		if seen[key] {
@@ -160,7 +160,8 @@ func TestStatusIsTheWholeObjectAsRead(t *testing.T) {
 	if err := runtime.DecodeInto(s.decoder, r.body, &got); err != nil {
 		t.Fatal(err)
 	}
-	if want.Status = got.Status; !strings.HasPrefix(string(r.body), "k8s\x00") || got.Status.NumberReady == 0 {
+	want.Status = got.Status
+	if !strings.HasPrefix(string(r.body), "k8s\x00") || got.Status.NumberReady == 0 {
 		t.Errorf("the body is not protobuf with a new status: %q", r.body)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -55,7 +55,7 @@ func parseRequestsFlags(args []string) (r requestsRun, err error) {
 		return r, fmt.Errorf("--only: %w", err)
 	}
 	r.modes = slices.DeleteFunc([]mode{standaloneMode, aggregatedMode}, func(m mode) bool {
-		return *oneMode != "" && mode(*oneMode) != m || len(r.operations(m)) == 0
+		return (*oneMode != "" && mode(*oneMode) != m) || len(r.operations(m)) == 0
 	})
 	switch {
 	case !slices.Contains([]mode{"", standaloneMode, aggregatedMode}, mode(*oneMode)):

@@ -28,7 +28,7 @@ func TestRequestsFlags(t *testing.T) {
 		"--readme=a --mode=standalone":     nil,
 	} {
 		r, err := parseRequestsFlags(strings.Fields(args))
-		if (err != nil) != (want == nil) || err == nil && !cmp.Equal(want, r.modes) {
+		if (err != nil) != (want == nil) || (err == nil && !cmp.Equal(want, r.modes)) {
 			t.Errorf("%s: got modes %v and error %v, want %v", args, r.modes, err, want)
 		}
 	}
@@ -57,7 +57,10 @@ func exampleRatios() map[string]float64 {
 
 func TestRequestTargets(t *testing.T) {
 	t.Parallel()
-	const within, outside = "1 ± 5%: met", "1 ± 5%: **missed**"
+	const (
+		within  = "1 ± 5%: met"
+		outside = "1 ± 5%: **missed**"
+	)
 	for _, test := range []struct {
 		mode     mode
 		baseline baseline
