@@ -4,10 +4,8 @@
 package certificatesigningrequest
 
 import (
-	"bytes"
 	"crypto/x509/pkix"
 	"encoding/asn1"
-	"encoding/base64"
 	"encoding/pem"
 	"time"
 )
@@ -59,14 +57,6 @@ func peekNotAfter(chain []byte) (_ time.Time, ok bool) {
 
 // firstBlock returns the content of the first PEM block, or nil if that block has another label.
 func firstBlock(data []byte, label string) []byte {
-	// pem.Decode scans a block several times, so decode the usual form directly.
-	if rest, found := bytes.CutPrefix(data, []byte("-----BEGIN "+label+"-----\n")); found {
-		if body, _, found := bytes.Cut(rest, []byte("-")); found && bytes.HasPrefix(rest[max(len(body)-1, 0):], []byte("\n-----END "+label+"-----\n")) {
-			if content, err := base64.StdEncoding.AppendDecode(nil, body); err == nil {
-				return content
-			}
-		}
-	}
 	if block, _ := pem.Decode(data); block != nil && block.Type == label {
 		return block.Bytes
 	}
