@@ -296,7 +296,7 @@ bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" w
 	bin/bench test-cluster --write=docs/reference/performance-framework.md $(BENCH_FLAGS)
 
 .PHONY: bench-optimizations
-bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it (20 minutes)
+bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it (35 minutes)
 	bin/bench optimizations --write=docs/development/optimizations.md $(BENCH_FLAGS)
 
 .PHONY: bench-full
