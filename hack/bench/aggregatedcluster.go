@@ -39,7 +39,7 @@ func (c *chartCluster) start(ctx context.Context, binary string) error {
 	if err := renderChart(ctx, manifests, c.projected); err != nil {
 		return err
 	}
-	c.cluster.Durable, c.cluster.Args = true, []string{allowPrivileged}
+	c.cluster.Durable, c.cluster.Args = true, commonArgs()
 	if err := c.startWith(ctx, "--filename="+manifests, "--filename=hack/bench/testdata/aggregateduser.yaml"); err != nil {
 		return err
 	}
@@ -91,8 +91,8 @@ func (c *chartCluster) localArgs(ctx context.Context, podArgs []string) ([]strin
 		return slices.Contains([]string{"--etcd-servers", "--etcd-cafile", "--etcd-certfile", "--etcd-keyfile", "--signers-config"}, name)
 	})
 	args = append(args, "--etcd-servers="+c.etcd.EtcdEndpoint(), "--signers-config="+path, "--kubeconfig="+c.kubeconfig,
-		"--bind-address=127.0.0.1", "--shutdown-delay-duration=0", "--profiling", allowPrivileged)
-	return args, os.WriteFile(path, []byte(signers.Data["signers.yaml"]), 0o600)
+		"--bind-address=127.0.0.1", "--shutdown-delay-duration=0", "--profiling")
+	return append(args, commonArgs()...), os.WriteFile(path, []byte(signers.Data["signers.yaml"]), 0o600)
 }
 
 // startReplica returns the port of a new replica when that is ready.

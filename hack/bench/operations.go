@@ -25,6 +25,9 @@ type operation struct {
 	verb    string
 	// blocks is the length of a full run. Cheap requests need more blocks for the same precision.
 	blocks int
+	// standaloneFactor multiplies that length for a request that is much cheaper in standalone mode, or is 0.
+	// On a virtual machine, a row needs over 10 s of CPU time on each side to repeat within 5%.
+	standaloneFactor int
 	// after is the operation that an object must have had before. If it is nil, each request gets a new object.
 	after *operation
 	// then is optional. The objects get it right after the row, without being measured.
@@ -42,6 +45,14 @@ type operation struct {
 // targets holds the highest ratio of CPU time that we aim for in each mode, or 0 for none.
 type targets struct{ standalone, aggregated float64 }
 
+// lengthFactor returns the multiple of its blocks that a row has in a mode.
+func (op *operation) lengthFactor(m mode) float64 {
+	if m == standaloneMode {
+		return float64(max(1, op.standaloneFactor))
+	}
+	return 1
+}
+
 func (op *operation) name() string { return string(op.subject) + ": " + op.verb }
 
 // operations returns the requests of both modes. An operation follows the one that provides its objects.
@@ -50,7 +61,7 @@ func operations() []*operation {
 }
 
 func daemonSetOperations(size subject) []*operation {
-	create := &operation{verb: "create", blocks: 24, encode: createDaemonSet}
+	create := &operation{verb: "create", blocks: 24, standaloneFactor: 3, encode: createDaemonSet}
 	apply := &operation{verb: "apply, new", blocks: 20, encode: applyDaemonSet, targets: targets{0.6, 0}}
 	// A running DaemonSet has a status, and so a second field manager. Without a status, aggregated mode would mark it as stalled
 	// during a later row.
@@ -60,6 +71,9 @@ func daemonSetOperations(size subject) []*operation {
 	repeated := func(verb string, blocks int, encode func(*object) (request, error), t targets) *operation {
 		return &operation{verb: verb, blocks: blocks, after: apply.then, repeats: true, encode: encode, targets: t}
 	}
+	read := func(verb, mediaType string) *operation {
+		return &operation{verb: verb, blocks: 64, standaloneFactor: 4, after: apply.then, repeats: true, encode: get(mediaType)}
+	}
 	all := []*operation{
 		create,
 		apply,
@@ -68,14 +82,15 @@ func daemonSetOperations(size subject) []*operation {
 		repeated("status, protobuf", 32, updateDaemonSetStatus, targets{0.5, 1}),
 		repeated("update, protobuf", 32, updateImage, targets{0.5, 1}),
 		repeated("strategic merge patch", 32, patchImage, targets{0.5, 1}),
-		repeated("get, protobuf", 64, get(protobufType), targets{}),
-		repeated("get, JSON", 64, get(jsonType), targets{}),
-		{verb: "delete", blocks: create.blocks, after: create.then, encode: remove},
+		read("get, protobuf", protobufType),
+		read("get, JSON", jsonType),
+		{verb: "delete", blocks: create.blocks, standaloneFactor: create.standaloneFactor, after: create.then, encode: remove},
 	}
 	for _, op := range all {
 		op.subject = size
 		if size == small {
 			op.blocks, op.targets = max(op.blocks, min(2*op.blocks, 40)), targets{}
+			op.standaloneFactor = max(op.standaloneFactor, 2)
 		}
 		if op.targets.standalone == 0 {
 			op.targets.standalone = 1
@@ -87,7 +102,7 @@ func daemonSetOperations(size subject) []*operation {
 func csrOperations() (all []*operation) {
 	var previous *operation
 	add := func(verb string, encode func(*object) (request, error)) {
-		previous = &operation{subject: csr, verb: verb, blocks: 36, after: previous, encode: encode, targets: targets{1, 3}}
+		previous = &operation{subject: csr, verb: verb, blocks: 36, standaloneFactor: 4, after: previous, encode: encode, targets: targets{1, 3}}
 		all = append(all, previous)
 	}
 	add("create", createCSR)

@@ -167,7 +167,7 @@ func (r requestsRun) measure(ctx context.Context, out *requestsResult) (err erro
 	for _, op := range r.operations(out.mode) {
 		// Without a limit, a CSR that nobody approves would be watched forever.
 		limited, cancel := context.WithTimeout(ctx, time.Duration(max(1, r.share)*float64(15*time.Minute)))
-		row, err := both.compare(limited, op, op.scaledBlocks(r.share), func(send func() error) error {
+		row, err := both.compare(limited, op, op.scaledBlocks(r.share*op.lengthFactor(out.mode)), func(send func() error) error {
 			return r.profiled(limited, fileName(string(out.mode), op.name()), both[1].processes, send)
 		})
 		cancel()

@@ -43,12 +43,15 @@ type server struct {
 	close   func(context.Context) error
 }
 
-// allowPrivileged is the flag that the realistic DaemonSet needs.
-const allowPrivileged = "--allow-privileged=true"
+// commonArgs returns the flags that Pinnace and kube-apiserver both get. The realistic DaemonSet is privileged. The check of the
+// watch cache reads all objects at a random time, every 5 to 7.5 minutes, so one side of one row would pay for it.
+func commonArgs() []string {
+	return []string{"--allow-privileged=true", "--feature-gates=DetectCacheInconsistency=false"}
+}
 
 func kubeAPIServer(assets string) contender {
 	return contender{"kube-apiserver + etcd", func(ctx context.Context, dir string) (*server, error) {
-		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Args: []string{allowPrivileged}}
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Args: commonArgs()}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
@@ -58,7 +61,7 @@ func kubeAPIServer(assets string) contender {
 
 func pinnace(name, program string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
-		return startPinnace(ctx, program, dir, allowPrivileged)
+		return startPinnace(ctx, program, dir, commonArgs()...)
 	}}
 }
 
@@ -71,7 +74,7 @@ func pinnaceAndEtcd(name, program, assets string) contender {
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
-		s, err := startPinnace(ctx, program, dir, "--etcd-servers="+cluster.EtcdEndpoint())
+		s, err := startPinnace(ctx, program, dir, append(commonArgs(), "--etcd-servers="+cluster.EtcdEndpoint())...)
 		if err != nil {
 			return nil, errors.Join(err, cluster.Stop(context.WithoutCancel(ctx)))
 		}
