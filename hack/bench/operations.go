@@ -26,7 +26,7 @@ type operation struct {
 	// blocks is the length of a full run. Cheap requests need more blocks for the same precision.
 	blocks int
 	// standaloneFactor multiplies that length for a request that is much cheaper in standalone mode, or is 0.
-	// On a virtual machine, a row needs over 10 s of CPU time on each side to repeat within 5%.
+	// On a virtual machine, a row needs about 20 s of CPU time on each side to repeat within 5%.
 	standaloneFactor int
 	// after is the operation that an object must have had before. If it is nil, each request gets a new object.
 	after *operation
@@ -88,9 +88,9 @@ func daemonSetOperations(size subject) []*operation {
 	}
 	for _, op := range all {
 		op.subject = size
+		op.standaloneFactor = max(op.standaloneFactor, 2)
 		if size == small {
 			op.blocks, op.targets = max(op.blocks, min(2*op.blocks, 40)), targets{}
-			op.standaloneFactor = max(op.standaloneFactor, 2)
 		}
 		if op.targets.standalone == 0 {
 			op.targets.standalone = 1
@@ -102,7 +102,7 @@ func daemonSetOperations(size subject) []*operation {
 func csrOperations() (all []*operation) {
 	var previous *operation
 	add := func(verb string, encode func(*object) (request, error)) {
-		previous = &operation{subject: csr, verb: verb, blocks: 36, standaloneFactor: 4, after: previous, encode: encode, targets: targets{1, 3}}
+		previous = &operation{subject: csr, verb: verb, blocks: 36, standaloneFactor: 6, after: previous, encode: encode, targets: targets{1, 3}}
 		all = append(all, previous)
 	}
 	add("create", createCSR)
@@ -121,7 +121,7 @@ func clusterOperations() []*operation {
 		}}
 	}
 	return []*operation{
-		{subject: small, verb: "list of 500, JSON", blocks: 3,
+		{subject: small, verb: "list of 500, JSON", blocks: 12,
 			prepare: func(ctx context.Context, s *side) error {
 				creates, statuses := make([]request, listed), make([]request, listed)
 				for i := range creates {

@@ -16,6 +16,8 @@ import (
 	"time"
 	"unicode"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 )
 
@@ -153,13 +155,24 @@ func (r requestsRun) measure(ctx context.Context, out *requestsResult) (err erro
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 	r.log("%s: starting the servers", out.mode)
+	// Both start at once, because a younger server seems to use more when idle, and so would be charged less in every row.
 	var both pair
+	var starting errgroup.Group
 	for i := range both {
-		if both[i], err = r.start(ctx, out.mode, i == 0, filepath.Join(dir, fmt.Sprint(i))); err != nil {
+		starting.Go(func() (err error) {
+			both[i], err = r.start(ctx, out.mode, i == 0, filepath.Join(dir, fmt.Sprint(i)))
 			return err
+		})
+	}
+	err = starting.Wait()
+	for i, started := range both {
+		if started != nil {
+			defer func() { err = errors.Join(err, started.stop(ctx)) }()
+			out.names[i] = started.name
 		}
-		defer func() { err = errors.Join(err, both[i].stop(ctx)) }()
-		out.names[i] = both[i].name
+	}
+	if err != nil {
+		return err
 	}
 	if err := measureIdle(both.processes(), time.Duration(min(1, max(0.3, r.share))*float64(time.Second))); err != nil {
 		return err
