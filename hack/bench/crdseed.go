@@ -61,7 +61,7 @@ func (s seed) inEmbeddedEtcd(name, program string) contender {
 		if err := copyPrivate(s.dir, dir); err != nil {
 			return nil, err
 		}
-		return startPinnace(ctx, program, dir)
+		return startPinnace(ctx, program, dir, commonArgs()...)
 	}})
 }
 

@@ -96,7 +96,7 @@ func aggregated(name, program, assets string, objects seed) contender {
 		if err := copyPrivate(filepath.Join(objects.dir, datadir.EtcdDir), filepath.Join(data, datadir.EtcdDir)); err != nil {
 			return nil, err
 		}
-		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true}
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Args: commonArgs()}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
@@ -124,8 +124,8 @@ func (s *server) aggregate(ctx context.Context, cluster *kube.Cluster, program, 
 	if err := cluster.Route(ctx, namespace, service, port.Number); err != nil {
 		return errors.Join(err, port.Close())
 	}
-	extension, _, err := startServer(ctx, port, log, nil, program, "aggregated", "--kubeconfig="+cluster.Kubeconfig(),
-		"--data-dir="+data, "--bind-address=127.0.0.1", "--secure-port="+strconv.Itoa(port.Number))
+	args := []string{"aggregated", "--kubeconfig=" + cluster.Kubeconfig(), "--data-dir=" + data, "--bind-address=127.0.0.1", "--secure-port=" + strconv.Itoa(port.Number)}
+	extension, _, err := startServer(ctx, port, log, nil, program, append(args, commonArgs()...)...)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ func measureFlowControl(ctx context.Context, args []string) error {
 	set, f := newFlags("bench flowcontrol", defaultRun())
 	_ = set.Parse(args) // exits on error
 	off := func(ctx context.Context, dir string) (*server, error) {
-		return startPinnace(ctx, program, dir, "--enable-priority-and-fairness=false")
+		return startPinnace(ctx, program, dir, append(commonArgs(), "--enable-priority-and-fairness=false")...)
 	}
 	f.contenders, f.skipLatency = []contender{{"APF off", off}, pinnace("APF on", program)}, true
 	f.parts = selectWorkloads(func(name string) bool {
