@@ -26,7 +26,7 @@ type operation struct {
 	// blocks is the length of a full run. Cheap requests need more blocks for the same precision.
 	blocks int
 	// standaloneFactor multiplies that length for a request that is much cheaper in standalone mode, or is 0.
-	// On a virtual machine, a row needs about 20 s of CPU time on each side to repeat within 5%.
+	// On a virtual machine, shorter standalone rows did not repeat within 5%.
 	standaloneFactor int
 	// after is the operation that an object must have had before. If it is nil, each request gets a new object.
 	after *operation
