@@ -6,6 +6,7 @@ package inprocess
 
 import (
 	"context"
+	"errors"
 	"sync"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -132,15 +133,25 @@ func admit[Request, Response any](ctx context.Context, g *Gate, call func(contex
 	return call(ctx, request)
 }
 
-// Range implements pb.KVServer.
+// Range implements pb.KVServer. Like etcd's gRPC client, it repeats a read that an election has failed. A single member has one
+// election at each start, and that can still fail a read that is sent after etcd is ready.
 func (s *gatedKV) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
+	for {
+		response, err := admit(ctx, s.gate, s.read, r)
+		if !errors.Is(err, rpctypes.ErrGRPCLeaderChanged) {
+			return response, err
+		}
+	}
+}
+
+func (s *gatedKV) read(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
 	switch {
 	case !isPlainList(r):
-		return admit(ctx, s.gate, s.server.Range, r)
+		return s.server.Range(ctx, r)
 	case s.gate.BufferBytes > 0:
-		return admit(ctx, s.gate, s.boundedRange, r)
+		return s.boundedRange(ctx, r)
 	}
-	return admit(ctx, s.gate, s.rangePage, r)
+	return s.rangePage(ctx, r)
 }
 
 // maxRequestBytes is clientv3's defaultMaxCallSendMsgSize.
