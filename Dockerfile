@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Only the CA bundle is copied from this image. The release workflow sets GO_IMAGE to a digest.
-ARG GO_IMAGE=golang:1.26
+ARG GO_IMAGE=golang:1.27
 # The stage that provides the binary and the licenses: "build" or "prebuilt".
 ARG BINARY=build
 

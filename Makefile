@@ -57,7 +57,7 @@ endif
 # Profile for profile-guided optimization in "make build" and "make image". It recompiles all dependencies, so only releases use it.
 PGO ?= off
 IMAGE ?= pinnace:dev
-# Set GO_IMAGE to compile it in that image, as for a release: golang:1.26, or golang@sha256:<digest>.
+# Set GO_IMAGE to compile it in that image, as for a release: golang:1.27, or golang@sha256:<digest>.
 # Where "make publish-image" and "make publish-chart" push, such as registry.example.com/team.
 REGISTRY ?=
 # Platforms for "make dist": empty for the host, "all", or a list such as "linux/arm64 darwin/arm64".

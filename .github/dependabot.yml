@@ -16,6 +16,12 @@ updates:
   - dependency-name: k8s.io/*
   - dependency-name: sigs.k8s.io/*
   - dependency-name: go.etcd.io/*
+  - dependency-name: github.com/distribution/reference
+  - dependency-name: github.com/emicklei/go-restful/*
+  - dependency-name: github.com/fxamacker/cbor/*
+  - dependency-name: github.com/go-openapi/*
+  - dependency-name: github.com/google/cel-go
+  - dependency-name: gopkg.in/evanphx/json-patch.v4
 - package-ecosystem: github-actions
   directories: [/, /.github/actions/*]
   schedule:

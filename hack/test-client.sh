@@ -69,5 +69,5 @@ done
 test_tutorial
 if [[ ${1:-} == all ]]; then
   test_with v0.36.0
-  GOTOOLCHAIN=go1.27.3 test_with v0.38.0
+  test_with v0.38.0
 fi

@@ -68,7 +68,7 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@v6
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false
     - run: make e2e E2E_FLAGS=-build-only
     - run: docker save --output="$RUNNER_TEMP/images.tar" pinnace:dev pinnace:previous pinnace-mtls:dev
@@ -94,7 +94,7 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@v6
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false
     - run: .ci/install certbot helm kind kubectl
     - uses: actions/download-artifact@v7

@@ -41,7 +41,7 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         check-latest: true
         # A release must not use build results from other workflows.
         cache: false
@@ -57,8 +57,8 @@ jobs:
         hack/smoke-test.sh "$RUNNER_TEMP/pinnace" "$VERSION"
     - name: Pin the base image
       run: |
-        docker pull golang:1.26
-        docker inspect --format='{{index .RepoDigests 0}}' golang:1.26 >dist/go-image.txt
+        docker pull golang:1.27
+        docker inspect --format='{{index .RepoDigests 0}}' golang:1.27 >dist/go-image.txt
     - run: make test-image GO_IMAGE="$(cat dist/go-image.txt)"
     - name: Create the draft
       env:
@@ -81,7 +81,7 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
-        go-version: "1.26"
+        go-version: "1.27"
         cache: false
     - run: .ci/install helm kubectl
     - run: gh release download "$VERSION" --pattern go-image.txt --dir dist

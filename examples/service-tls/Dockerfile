@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Debian's openssl, with only the libraries that it needs. The build of Pinnace uses the same base image.
-FROM golang:1.26 AS debian
+FROM golang:1.27 AS debian
 RUN mkdir /out && cp --parents /usr/bin/openssl /usr/bin/sleep $(ldd /usr/bin/openssl | grep -o '/[^ ]*') /out
 
 FROM scratch

@@ -45,6 +45,6 @@ in_volume() {
 }
 
 if ! command -v openssl >/dev/null; then
-  openssl() { in_docker golang:1.26 openssl "$@"; }
+  openssl() { in_docker golang:1.27 openssl "$@"; }
   export -f openssl in_docker
 fi

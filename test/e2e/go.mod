@@ -1,4 +1,4 @@
 // A separate module keeps these tests out of "go test ./...".
 module github.com/pinnace-io/pinnace/test/e2e
 
-go 1.26.0
+go 1.27.0

@@ -20,7 +20,7 @@ runs:
   - id: go
     uses: actions/setup-go@v6
     with:
-      go-version: "1.26"
+      go-version: "1.27"
       # A cache cannot change, so the first job to finish would fill this one with the few packages that it needs.
       cache: false
   - if: inputs.save-cache == 'true'

@@ -307,7 +307,7 @@ func TestStoredObjects(t *testing.T) {
 	}
 }
 
-// sameUIDDecoder returns objects that share their UID string, as encoding/json does since Go 1.27.
+// sameUIDDecoder returns objects that share their UID string, as encoding/json does.
 type sameUIDDecoder struct{}
 
 func (sameUIDDecoder) Decode([]byte, *schema.GroupVersionKind, runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {

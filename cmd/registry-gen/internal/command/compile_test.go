@@ -24,7 +24,7 @@ func TestCheckCompiles(t *testing.T) {
 		root := t.TempDir()
 		generated := []byte("package api\n" + test.generated)
 		require.NoError(t, os.CopyFS(root, fstest.MapFS{
-			"go.mod":           {Data: []byte("module example.com/toys\ngo 1.26.0\n")},
+			"go.mod":           {Data: []byte("module example.com/toys\ngo 1.27.0\n")},
 			"api/generated.go": {Data: generated},
 			"api/types.go":     {Data: []byte("package api\n" + test.handWritten)},
 		}))
@@ -51,7 +51,7 @@ func TestCheckCompilesHasOneMessage(t *testing.T) {
 		}
 		root := t.TempDir()
 		require.NoError(t, os.CopyFS(root, fstest.MapFS{
-			"go.mod":             {Data: []byte("module example.com/toys\ngo 1.26.0\n")},
+			"go.mod":             {Data: []byte("module example.com/toys\ngo 1.27.0\n")},
 			"robot/generated.go": {Data: generated["robot/generated.go"]},
 			"rest/generated.go":  {Data: generated["rest/generated.go"]},
 			"robot/strategy.go":  {Data: []byte("package robot\ntype strategy struct{}\nfunc NewStrategy() strategy { return strategy{} }\n" + test.method)},

@@ -81,7 +81,9 @@ func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Conf
 	streams := cmp.Or(info.HTTP2MaxStreamsPerConnection, 100)
 	s.server = &http.Server{
 		Handler: generic.Handler, TLSConfig: tlsConfig(ctx, info), MaxHeaderBytes: 1 << 20, IdleTimeout: idle, ReadHeaderTimeout: 32 * time.Second,
-		ErrorLog: log.New(errorLog{klog.FromContext(ctx)}, "", 0),
+		// The default of 500 would refuse users with that many groups, because kube-aggregator sends each as one value.
+		MaxHeaderValueCount: 16384,
+		ErrorLog:            log.New(errorLog{klog.FromContext(ctx)}, "", 0),
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams: streams, MaxReadFrameSize: upload,
 			MaxReceiveBufferPerStream: upload, MaxReceiveBufferPerConnection: min(upload*streams, math.MaxInt32),
@@ -92,7 +94,6 @@ func New(ctx context.Context, generic *genericapiserver.GenericAPIServer, c Conf
 			},
 		},
 	}
-	limitHeaderValues(s.server)
 	info.Listener = placeholderListener{Listener: info.Listener, closed: make(chan struct{})}
 	return s
 }

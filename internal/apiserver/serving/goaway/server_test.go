@@ -152,7 +152,7 @@ func TestMatchesUpstream(t *testing.T) {
 			t.Errorf("GET %s (-upstream +got):\n%s", path, diff)
 		}
 	}
-	// kube-aggregator sends one header value for each of the user's groups. From Go 1.27, net/http allows 500 by default.
+	// kube-aggregator sends one header value for each of the user's groups. net/http allows 500 by default.
 	for _, protocol := range []string{"h2", "http/1.1"} {
 		for _, values := range []int{1000, 17000} {
 			want := statusWithHeaderValues(t, upstream, protocol, values)

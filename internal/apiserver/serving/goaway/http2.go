@@ -1,8 +1,6 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build go1.27 && !http2legacy
-
 package goaway
 
 import (
@@ -11,10 +9,6 @@ import (
 
 	"golang.org/x/net/http2"
 )
-
-// limitHeaderValues sets the limit of k8s.io/apiserver. The default of 500 would refuse users with that many groups,
-// because kube-aggregator sends each group as one value.
-func limitHeaderValues(server *http.Server) { server.MaxHeaderValueCount = 16384 }
 
 // serveConn serves HTTP/2 on conn with the settings of base. It does not pass base as BaseConfig, from which
 // http2.Server does not copy MaxHeaderValueCount.
