@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -16,7 +17,6 @@ import (
 	"sync"
 	"time"
 
-	jsoniter "github.com/json-iterator/go"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	grpcstatus "google.golang.org/grpc/status"
@@ -186,7 +186,7 @@ func (x *Index) term(p property) term { return term(maphash.Comparable(x.seed, p
 func (x *Index) decode(ctx context.Context, kv *mvccpb.KeyValue) (record pkiv1alpha1.IssuedCertificate, _ error) {
 	content, _, err := x.store.transformer.TransformFromStorage(ctx, kv.Value, value.DefaultContext(kv.Key))
 	// Records are JSON by default. Decoding it takes most of a scan, and the codec would read it several times.
-	if err == nil && jsoniter.Unmarshal(content, &record) != nil {
+	if err == nil && json.Unmarshal(content, &record) != nil {
 		err = runtime.DecodeInto(x.store.codec, content, &record)
 	}
 	return record, err
