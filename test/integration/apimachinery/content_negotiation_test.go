@@ -627,7 +627,7 @@ func TestRequestBodies(t *testing.T) {
 			"a kind that is a number":        {ts.ContentJSON, `{"kind":5}`, bad(noHeader + `json: cannot unmarshal number into Go struct field .kind of type string ({"kind":5})`)},
 			"an apiVersion with two slashes": {ts.ContentJSON, `{"apiVersion":"a/b/c` + kinds, bad(unrecognized + `unexpected GroupVersion string: a/b/c ({"apiVersion":"a/b/c","kind":" ...)`)},
 			"two objects":                    {ts.ContentJSON, `{} {}`, bad(noHeader + `invalid character '{' after top-level value ({} {})`)},
-			"a byte-order mark":              {ts.ContentJSON, "\ufeff{}", bad(noHeader + `invalid character 'ï' looking for beginning of value (efbbbf7b7d)`)},
+			"a byte-order mark":              {ts.ContentJSON, "\ufeff{}", bad(noHeader + `invalid character '\ufeff' looking for beginning of value (efbbbf7b7d)`)},
 			"an array in YAML":               {ts.ContentYAML, `[]`, bad(noHeader + `json: cannot unmarshal array into Go value of type ` + header + ` (5b5d)`)},
 			"a string in YAML":               {ts.ContentYAML, `x`, bad(noHeader + `json: cannot unmarshal string into Go value of type ` + header + ` (78)`)},
 			"no YAML":                        {ts.ContentYAML, "a: b: c", bad(unrecognized + `yaml: mapping values are not allowed in this context (613a20623a2063)`)},

@@ -20,6 +20,8 @@ func TestTLS(t *testing.T) {
 	const aes128 = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256" // HTTP/2 requires an AES-128-GCM cipher suite
 	strict := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tls-min-version=VersionTLS13", "--tls-curve-preferences=24"}})
 	few := ts.StartEnvironment(t, &envtest.Environment{Args: []string{"--tls-cipher-suites=" + aes128}})
+	// The preferred curve is Go's choice, so this client offers only X25519 and the curve of the certificate.
+	tls12 := &tls.Config{MaxVersion: tls.VersionTLS12, CurvePreferences: []tls.CurveID{tls.X25519, tls.CurveP256}}
 	for name, test := range map[string]struct {
 		config *rest.Config
 		client *tls.Config
@@ -27,12 +29,12 @@ func TestTLS(t *testing.T) {
 		want string
 	}{
 		"the newest common version":          {config: ts.Config(), want: "TLS 1.3 X25519MLKEM768"},
-		"a TLS 1.2 client":                   {config: ts.Config(), client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "TLS 1.2 X25519 TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"},
+		"a TLS 1.2 client":                   {config: ts.Config(), client: tls12, want: "TLS 1.2 X25519 TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"},
 		"a TLS 1.1 client":                   {config: ts.Config(), client: &tls.Config{MinVersion: tls.VersionTLS10, MaxVersion: tls.VersionTLS11}, want: "remote error: tls: protocol version not supported"},
 		"TLS 1.3 only, with a newer client":  {config: strict, want: "TLS 1.3 CurveP384"},
 		"TLS 1.3 only, with an older client": {config: strict, client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "remote error: tls: protocol version not supported"},
 		"no common curve":                    {config: strict, client: &tls.Config{CurvePreferences: []tls.CurveID{tls.X25519}}, want: "remote error: tls: handshake failure"},
-		"a common cipher suite":              {config: few, client: &tls.Config{MaxVersion: tls.VersionTLS12}, want: "TLS 1.2 X25519 " + aes128},
+		"a common cipher suite":              {config: few, client: tls12, want: "TLS 1.2 X25519 " + aes128},
 		"no common cipher suite":             {config: few, client: &tls.Config{MaxVersion: tls.VersionTLS12, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}}, want: "remote error: tls: handshake failure"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -340,7 +340,7 @@ func TestDaemonSetBadUTF8(t *testing.T) {
 	bom := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), Body: "\xef\xbb\xbf{}"})
 	ts.WantFailure(t, bom, ts.Failure{
 		Code: http.StatusBadRequest, Reason: "BadRequest",
-		Message: "the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: invalid character 'ï' looking for beginning of value (efbbbf7b7d)",
+		Message: "the object provided is unrecognized (must be of type DaemonSet): couldn't get version/kind; json parse error: invalid character '\\ufeff' looking for beginning of value (efbbbf7b7d)",
 	})
 	apply := ts.Send(t, ts.Patch(ts.ApplyPatch, ts.DaemonSetPath(ns, "e")+"?fieldManager=m", "apiVersion: apps/v1\nkind: DaemonSet\nmetadata: {annotations: {a: \"\xff\"}}\n"))
 	ts.WantFailure(t, apply, ts.Failure{Code: http.StatusBadRequest, Reason: "BadRequest", Message: "error encoding patch: yaml: invalid leading UTF-8 octet"})
