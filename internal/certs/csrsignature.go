@@ -22,6 +22,10 @@ var validRequests = lru.New(cacheSize) //nolint:gochecknoglobals // the result d
 // CheckCSRSignature verifies the request's signature, even if it is cached, and caches a successful result for Recheck. The request must be
 // an unmodified result of x509.ParseCertificateRequest.
 func CheckCSRSignature(request *x509.CertificateRequest) error {
+	// Go can verify ML-DSA, but kube-apiserver 1.37 is built with a release that cannot, and refuses such a request.
+	if request.PublicKeyAlgorithm == x509.MLDSA {
+		return x509.ErrUnsupportedAlgorithm
+	}
 	if err := request.CheckSignature(); err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // CertificateRequest parses a PEM or DER file that holds exactly one PKCS #10 request, and verifies the request's signature. It
@@ -33,7 +35,7 @@ func CertificateRequest(content []byte) (*x509.CertificateRequest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("not a PKCS #10 certificate request: %w", err)
 	}
-	if err := request.CheckSignature(); err != nil {
+	if err := certs.CheckCSRSignature(request); err != nil {
 		return nil, fmt.Errorf("the certificate request has an invalid signature: %w", err)
 	}
 	return request, nil

@@ -9,6 +9,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/ed25519"
 	"crypto/elliptic"
+	"crypto/mldsa"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
@@ -130,6 +131,7 @@ func TestValidateRequestKeys(t *testing.T) {
 		"RSA 16385": {request: unsigned(t, 16385), want: "an RSA key can have at most 16384 bits, and this one has 16385"},
 		"RSA key that would take an hour to verify": {request: unsigned(t, 4<<20), want: "an RSA key can have at most 16384 bits, and this one has 4194304"},
 		"secp256k1": {request: testdata(t, "secp256k1.csr"), want: "x509: unsupported elliptic curve"},
+		"ML-DSA":    {request: sign(t, mldsaKey(t)), want: "x509: cannot verify signature: algorithm unimplemented"},
 		"Ed448": {
 			request: testdata(t, "ed448.csr"),
 			want:    "x509: cannot verify signature: algorithm unimplemented",
@@ -193,6 +195,15 @@ func BenchmarkApproval(b *testing.B) {
 			}
 		})
 	}
+}
+
+func mldsaKey(t *testing.T) crypto.Signer {
+	t.Helper()
+	key, err := mldsa.GenerateKey(mldsa.MLDSA44())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
 }
 
 func ecdsaKey(t *testing.T, curve elliptic.Curve) crypto.Signer {
