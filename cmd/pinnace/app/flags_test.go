@@ -33,7 +33,7 @@ func testFlagSets(values *parsed) cliflag.NamedFlagSets {
 
 func TestParse(t *testing.T) {
 	t.Parallel()
-	const badNumber = `invalid argument "x" for "--number" flag: strconv.ParseInt: parsing "x": invalid syntax`
+	const badNumber = `invalid argument "x" for "--number" flag: must be an integer`
 	for line, test := range map[string]struct {
 		err string
 		// standIn has the values that parseStandInFlags sets, even on error.

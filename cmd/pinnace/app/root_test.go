@@ -73,7 +73,7 @@ func TestExecute(t *testing.T) {
 		"help of a command": {
 			args: []string{"standalone", "--help-all"},
 			stdout: `(?s)^Run a standalone .*\n\nUsage:\n  pinnace standalone \[flags\]\n\nExamples:\n.*\nStorage flags:\n.*--data-dir string .*\nServing flags:\n.*--secure-port int .*` +
-				`\(default 7443\).*\nAudit flags:\n.*\nObservability flags:\n.*--profiling .*\nLogs flags:\n.*-v, --v Level `,
+				`\(default 7443\).*\nAudit flags:\n.*\nObservability flags:\n.*--profiling\[=true\|false\] .*\nLogs flags:\n.*-v, --v Level `,
 		},
 		"help by the help command":  {args: []string{"help", "standalone"}, stdout: `(?s)^Run a standalone .*\nCommon flags:\n.*--help-all`},
 		"help with an invalid flag": {args: []string{"standalone", "--data-dir=", "-h"}, stdout: `^Run a standalone `},

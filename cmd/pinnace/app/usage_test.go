@@ -13,7 +13,7 @@ func TestUsageErrorIsReportedOnce(t *testing.T) {
 	for line, want := range map[string]string{
 		"standalone --etcd-quota-bytes=8GB":             `invalid argument "8GB" for "--etcd-quota-bytes" flag: must be a number of bytes, or a quantity such as 8Gi`,
 		"standalone --request-timeout=5":                `invalid argument "5" for "--request-timeout" flag: .*`,
-		"standalone --secure-port=99999999999999999999": `invalid argument .* value out of range`,
+		"standalone --secure-port=99999999999999999999": `invalid argument "9{20}" for "--secure-port" flag: must be an integer`,
 		"completion bsh":                                `unknown command "bsh" for "pinnace completion"; did you mean bash.*`,
 		"completion bash now":                           `unknown command "now" for "pinnace completion bash"`,
 		"help bakup":                                    `unknown command "bakup" for "pinnace".*`,
