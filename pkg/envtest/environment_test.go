@@ -221,7 +221,7 @@ func TestFailedStartLeavesNothing(t *testing.T) {
 		},
 		"a bad value": {
 			environment: Environment{Args: []string{"--secure-port=x"}},
-			want:        `parsing Args ["--secure-port=x"]: invalid argument "x" for "--secure-port" flag: strconv.ParseInt: parsing "x": invalid syntax`,
+			want:        `parsing Args ["--secure-port=x"]: invalid argument "x" for "--secure-port" flag: must be an integer`,
 		},
 		"a positional argument": {
 			environment: Environment{Args: []string{"--profiling", "odd"}},
