@@ -85,8 +85,8 @@ func (r record) matchesCopy(native *appsv1.DaemonSet) bool {
 }
 
 func (k signingKey) templateID(source *appsv1.DaemonSet) (string, error) {
-	encoded, err := json.Marshal(source.Spec.Template)
-	return k.mac("template", string(encoded))[:shortHashLength], err
+	encoded, err := hashedJSON(source.Spec.Template)
+	return k.mac("template", encoded)[:shortHashLength], err
 }
 
 // annotationsID also covers tracking keys, so that a change to their list invalidates no record.
@@ -135,11 +135,11 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 	if err := content.Spec.Unmarshal(stored); err != nil {
 		return "", err
 	}
-	encoded, err := json.Marshal(content)
+	encoded, err := hashedJSON(content)
 	if err != nil {
 		return "", err
 	}
-	return k.mac("revision", source.Namespace, source.Name, string(source.UID), strconv.FormatInt(source.Generation, 10), string(encoded)), nil
+	return k.mac("revision", source.Namespace, source.Name, string(source.UID), strconv.FormatInt(source.Generation, 10), encoded), nil
 }
 
 // digest returns a keyed hash that covers the source's revision and the fields that control the deletion of the native copy.
@@ -148,14 +148,14 @@ func (k signingKey) digest(source *appsv1.DaemonSet) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	lifecycle, err := json.Marshal(struct {
+	lifecycle, err := hashedJSON(struct {
 		Finalizers []string `json:"finalizers,omitempty"`
 		Deleting   bool     `json:"deleting"`
 	}{source.Finalizers, source.DeletionTimestamp != nil})
 	if err != nil {
 		return "", err
 	}
-	return k.mac("digest", revision, string(lifecycle)), nil
+	return k.mac("digest", revision, lifecycle), nil
 }
 
 // sign stores r and its signature in the source DaemonSet's record annotation, as "<signature> <JSON>".

@@ -4,6 +4,7 @@
 package projection
 
 import (
+	"encoding/json"
 	"math"
 	"strings"
 	"testing"
@@ -55,6 +56,33 @@ func TestStoredRecordStaysValid(t *testing.T) {
 	source := signedSource(t, record{Applied: "a", Pending: "p", CopyUID: "copy", CopyGeneration: 2, Adopting: true, Deletion: "Orphan"})
 	if got := source.Annotations[recordAnnotation]; got != want {
 		t.Errorf("record = %s, want %s", got, want)
+	}
+}
+
+// A protobuf client can store invalid UTF-8. The expected text is what v0.9.0 hashes.
+func TestHashOfInvalidUTF8StaysTheSame(t *testing.T) {
+	source := &appsv1.DaemonSet{}
+	source.Spec.Template.Annotations = map[string]string{"a": "caf\xe9 <\n> \ufffd \xff\xfe", "b\xe9": "\ufffd", "c": "café"}
+	source.Spec.Template.Spec.DNSPolicy = "\xe9"
+	const hashed = `{"metadata":{"annotations":{"a":"caf\ufffd \u003c\n\u003e ` + "\ufffd" + ` \ufffd\ufffd","b\ufffd":"` + "\ufffd" + `","c":"café"}},` +
+		`"spec":{"containers":null,"dnsPolicy":"\ufffd"}}`
+	got, err := testKey.templateID(source)
+	require.NoError(t, err)
+	if want := testKey.mac("template", hashed)[:shortHashLength]; got != want {
+		t.Errorf("got %s, want %s, the hash of %s", got, want, hashed)
+	}
+}
+
+// One valid U+FFFD selects the second way to encode, which must agree with the first on everything else.
+func TestHashedJSONOfValidTextIsPlainJSON(t *testing.T) {
+	source := signedSource(t, record{})
+	source.Spec.Template.Annotations = map[string]string{"b": "\ufffd", "a": "<\u2028\x00\"\\>"}
+	want, err := json.Marshal(source)
+	require.NoError(t, err)
+	got, err := hashedJSON(source)
+	require.NoError(t, err)
+	if got != string(want) {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

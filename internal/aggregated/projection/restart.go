@@ -4,8 +4,6 @@
 package projection
 
 import (
-	"encoding/json"
-
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,8 +28,8 @@ func splitAdditions(source, native *appsv1.DaemonSet) (spec appsv1.DaemonSetSpec
 // copySpecID returns a hash of a copy's spec that a restart does not change.
 func (k signingKey) copySpecID(source, native *appsv1.DaemonSet) (string, error) {
 	spec, _ := splitAdditions(source, native)
-	encoded, err := json.Marshal(&spec)
-	return k.mac("copy spec", string(encoded))[:shortHashLength], err
+	encoded, err := hashedJSON(&spec)
+	return k.mac("copy spec", encoded)[:shortHashLength], err
 }
 
 // isOnlyRestarted reports whether a copy's generation has changed since the last sync, but nothing else that needs a write.
