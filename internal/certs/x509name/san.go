@@ -145,7 +145,7 @@ func parseGeneralName(raw asn1.RawValue) SAN {
 	return SAN{Type: fmt.Sprintf("GeneralName[%d]", raw.Tag), Value: fmt.Sprintf("#%x", raw.FullBytes), raw: raw}
 }
 
-// parsePrimitiveName normalizes IPv4-mapped addresses and URI schemes as crypto/x509 does, so that all clients read the same name.
+// parsePrimitiveName normalizes IPv4-mapped addresses and URI schemes, so that all clients read the same name.
 func parsePrimitiveName(raw asn1.RawValue) (SAN, bool) {
 	switch text := string(raw.Bytes); raw.Tag {
 	case tagEmail:

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/text/unicode/rangetable"
 )
 
 const (
@@ -65,10 +67,12 @@ func consistsOf(text, characters string) bool { return strings.Trim(text, charac
 // escape escapes the given special characters as in RFC 4514, 2.4. It also escapes unprintable characters, so that a certificate
 // cannot send control sequences to a terminal.
 func escape(text, special string) string {
+	// Records store the result and are found by it, so it must not change with Go's version of Unicode.
+	assigned := rangetable.Assigned("15.0.0")
 	var out strings.Builder
 	for i, r := range text {
 		switch {
-		case !unicode.IsPrint(r):
+		case !unicode.IsPrint(r) || !unicode.Is(assigned, r):
 			for _, b := range []byte(string(r)) {
 				fmt.Fprintf(&out, `\%02X`, b)
 			}

@@ -39,6 +39,8 @@ func TestStringTypes(t *testing.T) {
 		{commonName(28, "\x00"), nil, "CN=#1c0100"},
 		{commonName(asn1.TagInteger, "\x01"), nil, "CN=#020101"},
 		{commonName(asn1.TagUTF8String, "\x1b\u202e"), nil, `CN=\1B\E2\80\AE`},
+		// Records store this text, so a character that Unicode 16 has added stays escaped.
+		{commonName(asn1.TagUTF8String, "\U0001FAE8\U0001FAE9"), commonName(asn1.TagUTF8String, "\U0001FAE8\U0001FAE9"), "CN=\U0001FAE8" + `\F0\9F\AB\A9`},
 	} {
 		dn, err := x509name.ParseDN(tt.der)
 		if err != nil || dn.String() != tt.want || (dn.Validate() == nil) != (tt.wantDER != nil) {
