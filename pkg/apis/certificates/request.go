@@ -4,6 +4,7 @@
 package certificates
 
 import (
+	"bytes"
 	"crypto/rsa"
 	"crypto/sha256"
 	"crypto/x509"
@@ -77,9 +78,18 @@ func (v Validation) checkRequestCached(data []byte) error {
 			return nil
 		}
 	}
-	// An earlier release can have stored a larger request. It must stay possible to deny it and to remove its finalizers.
-	if err := v.checkRequest(data); !errors.Is(err, ErrTooManyElements) {
-		return err
+	// An earlier release can have stored a request that is refused now. It must stay possible to deny it and to remove its finalizers.
+	err := v.checkRequest(data)
+	if err == nil || errors.Is(err, ErrTooManyElements) || hasMappedAddress(data) {
+		return nil
 	}
-	return nil
+	return err
+}
+
+// hasMappedAddress reports whether a request has the encoding of a SAN with an IPv4-mapped IPv6 address. crypto/x509 refuses
+// such a request, but has no error type for it.
+func hasMappedAddress(data []byte) bool {
+	const tagLengthAndPrefix = "\x87\x10" + "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\xff\xff"
+	block, _ := pem.Decode(data)
+	return block != nil && bytes.Contains(block.Bytes, []byte(tagLengthAndPrefix))
 }

@@ -19,6 +19,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"math/big"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -167,6 +168,23 @@ func checkRequestDetail(t *testing.T, request []byte, detail string) {
 	}
 	if !bytes.Equal(csr.Spec.Request, request) {
 		t.Error("validation changed the request")
+	}
+}
+
+// v0.9.0 has stored such requests, which crypto/x509 no longer parses.
+func TestStoredRequestWithMappedAddressCanBeDenied(t *testing.T) {
+	t.Parallel()
+	names, err := asn1.Marshal([]asn1.RawValue{{Class: asn1.ClassContextSpecific, Tag: 7, Bytes: netip.MustParseAddr("::ffff:10.0.0.1").AsSlice()}})
+	require.NoError(t, err)
+	template := &x509.CertificateRequest{ExtraExtensions: []pkix.Extension{{Id: asn1.ObjectIdentifier{2, 5, 29, 17}, Value: names}}}
+	der, err := x509.CreateCertificateRequest(rand.Reader, template, ed25519Key(t))
+	require.NoError(t, err)
+	request := gen.WithRequest(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}))
+
+	validation := certificates.NewValidation()
+	require.NoError(t, validation.ApprovalUpdate(stored(gen.CSR("a", request, gen.Denied())), stored(gen.CSR("a", request))).ToAggregate())
+	if errs := validation.Create(gen.CSR("a", request)); len(errs) != 1 || errs[0].Field != "spec.request" {
+		t.Errorf("got %v for a new CSR, want an error about spec.request", errs)
 	}
 }
 
