@@ -55,9 +55,9 @@ func TestRegisterValidations(t *testing.T) {
 		subresources []string
 		violations   int
 	}{
-		"valid DaemonSet":                          {obj: rawDaemonSet(nil)},
-		"bad metadata":                             {obj: rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), violations: 2},
-		"too many responders":                      {obj: rawDaemonSet(responders(12)), violations: 1},
+		"valid DaemonSet":     {obj: rawDaemonSet(nil)},
+		"bad metadata":        {obj: rawDaemonSet(func(ds *appsv1.DaemonSet) { ds.ObjectMeta = badMeta }), violations: 2},
+		"too many responders": {obj: rawDaemonSet(responders(12)), violations: 1},
 		"too many responders and a bad toleration": {obj: rawDaemonSet(both(responders(12), toleration)), violations: 1},
 		"too many responders, unchanged":           {obj: rawDaemonSet(responders(12)), old: rawDaemonSet(responders(12))},
 		"one responder too many after the update":  {obj: rawDaemonSet(responders(11)), old: rawDaemonSet(responders(10)), violations: 1},

@@ -82,12 +82,12 @@ func TestCSRRatcheting(t *testing.T) {
 		change   map[string]any
 		refused  []string
 	}{
-		"the legacy signer":                         {stored: gen.WithSigner("kubernetes.io/legacy-unknown")},
-		"an unknown usage":                          {stored: gen.WithUsages("frob")},
-		"a usage twice":                             {stored: gen.WithUsages("any", "any")},
+		"the legacy signer": {stored: gen.WithSigner("kubernetes.io/legacy-unknown")},
+		"an unknown usage":  {stored: gen.WithUsages("frob")},
+		"a usage twice":     {stored: gen.WithUsages("any", "any")},
 		"an unknown usage, twice, and an empty one": {stored: gen.WithUsages("x", "x", "")},
-		"no usages":                                 {stored: gen.WithUsages(), label: []string{"spec.usages: Required value"}},
-		"no signer":                                 {stored: gen.WithSigner(""), label: []string{"spec.signerName: Required value"}},
+		"no usages": {stored: gen.WithUsages(), label: []string{"spec.usages: Required value"}},
+		"no signer": {stored: gen.WithSigner(""), label: []string{"spec.signerName: Required value"}},
 		"an invalid signer": {
 			stored: gen.WithSigner("robot"),
 			label:  []string{"spec.signerName: Invalid value: \"robot\": must be a fully qualified domain and path of the form 'example.com/signer-name'"},
