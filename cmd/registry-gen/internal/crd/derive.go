@@ -108,16 +108,23 @@ type stringSlices struct {
 }
 
 func (v stringSlices) Visit(s *Schema) crd.SchemaVisitor {
-	if s == nil || s.Ref == nil || s.Type != "array" {
-		return v
-	}
-	name, importPath, _ := crd.RefParts(*s.Ref) // controller-tools wrote the reference
-	for ident, target := range v.parser.Schemata {
-		if ident.Name == name && ident.Package.PkgPath == cmp.Or(importPath, v.pkg.PkgPath) && target.Type != "array" {
-			s.Type = ""
-		}
+	if s != nil && s.Ref != nil && s.Type == "array" && !v.isArray(*s) {
+		s.Type = ""
 	}
 	return v
+}
+
+// isArray follows references to their end, because a target can be an alias, as json.RawMessage is of jsontext.Value.
+func (v stringSlices) isArray(s Schema) bool {
+	if s.Ref != nil && s.Type == "array" {
+		name, importPath, _ := crd.RefParts(*s.Ref) // controller-tools wrote the reference
+		for ident, target := range v.parser.Schemata {
+			if ident.Name == name && ident.Package.PkgPath == cmp.Or(importPath, v.pkg.PkgPath) {
+				return stringSlices{v.parser, ident.Package}.isArray(target)
+			}
+		}
+	}
+	return s.Type == "array"
 }
 
 func (d *Deriver) load() (err error) {
