@@ -80,8 +80,10 @@ func testRefusedPods(c client) {
 	const rootCA = namespace + "configmaps/kube-root-ca.crt"
 	c.await("PATCH", rootCA, "data: {ca.crt: edited}", `"ca.crt":"edited"`)
 	c.await("GET", rootCA, "", "BEGIN CERTIFICATE")
-	c.must("POST", namespace+"resourcequotas", `{metadata: {name: q}, spec: {hard: {pods: "1", count/configmaps: "5"}}}`)
-	c.await("GET", namespace+"resourcequotas/q", "", `"used":{"count/configmaps":"1","pods":"0"}`)
+	c.must("POST", namespace+"resourcequotas", `{metadata: {name: q}, spec: {hard: {pods: "1", count/configmaps: "5", secrets: "0"}}}`)
+	c.await("GET", namespace+"resourcequotas/q", "", `"used":{"count/configmaps":"1","pods":"0","secrets":"0"}`)
+	// Admission enforces the quota once its own cache has that status.
+	c.await("POST", namespace+"secrets?dryRun=All", "metadata: {name: probe}", "exceeded quota")
 	c.must("POST", sets, replicated("b", 3, container))
 	c.await("GET", sets+"/b", "", "exceeded quota")
 	c.await("GET", sets+"/b", "", `"readyReplicas":1`)
