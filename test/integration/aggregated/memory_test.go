@@ -17,9 +17,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 )
 
-// The status of eight large copies changes at once, so that every worker has one to mirror.
+// The status of eight large copies changes at once, so that every worker has one to mirror. Those writes occupy the
+// host for seconds, so the test is not parallel.
 func TestProjectionWithinMemoryLimit(t *testing.T) {
-	t.Parallel()
 	require.FullRun(t)
 	var variables strings.Builder
 	for i := range 13_000 {
