@@ -18,6 +18,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/fields"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
@@ -72,7 +73,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 }
 
 func commonNameOf(record *pkiv1alpha1.IssuedCertificate) string {
-	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	certificate, err := certs.ParseStored(record.Spec.Certificate)
 	if err != nil {
 		return "" // a certificate that is too large for its record cannot be used
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 )
 
@@ -36,7 +37,7 @@ func (g *Group) IssuedFor(ctx context.Context, signer string, uid types.UID) (*x
 			return nil, fmt.Errorf("reading the records of issued certificates: %w", err)
 		}
 		if record.Spec.Request.UID == uid && len(record.Spec.Certificate) > 0 {
-			return x509.ParseCertificate(record.Spec.Certificate)
+			return certs.ParseStored(record.Spec.Certificate)
 		}
 	}
 	return nil, nil

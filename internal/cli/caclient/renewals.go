@@ -6,7 +6,6 @@ package caclient
 import (
 	"cmp"
 	"context"
-	"crypto/x509"
 	"fmt"
 	"regexp"
 	"slices"
@@ -86,7 +85,7 @@ func newIssuance(record *pkiv1alpha1.IssuedCertificate, state pkiv1alpha1.Certif
 		i.renews, i.fromToken = self.Renews, self.Token != ""
 	}
 	i.revision, _ = strconv.ParseUint(record.ResourceVersion, 10, 64)
-	if certificate, err := x509.ParseCertificate(spec.Certificate); err == nil {
+	if certificate, err := certs.ParseStored(spec.Certificate); err == nil {
 		i.key = certs.KeyID(certificate)
 	}
 	return i

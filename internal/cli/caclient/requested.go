@@ -19,7 +19,7 @@ import (
 
 // UserOf returns the user whose login a revocation has ended, or "".
 func UserOf(revocation *pkiv1alpha1.CertificateRevocation) string {
-	chain, _, err := userfile.Certificates([]byte(revocation.Spec.Certificate))
+	chain, _, err := userfile.StoredCertificates([]byte(revocation.Spec.Certificate))
 	if err != nil || !revocation.Status.Login {
 		return ""
 	}

@@ -123,7 +123,7 @@ func describeRevoked(revocation *pkiv1alpha1.CertificateRevocation) *pkiv1alpha1
 
 // leafOf returns the first certificate of a PEM chain, or nil.
 func leafOf(chain string) *x509.Certificate {
-	certificates, _, err := userfile.Certificates([]byte(chain))
+	certificates, _, err := userfile.StoredCertificates([]byte(chain))
 	if err != nil || len(certificates) == 0 {
 		return nil
 	}

@@ -106,7 +106,7 @@ func (o *Options) readToken(
 	if serial := s.token.Status.SerialNumber; serial != "" {
 		// Without the record the token counts as used, and cannot be resumed.
 		if record, err := pki.IssuedCertificates().Get(ctx, serial, metav1.GetOptions{}); err == nil {
-			s.yielded, _ = x509.ParseCertificate(record.Spec.Certificate)
+			s.yielded, _ = certs.ParseStored(record.Spec.Certificate)
 		} else if !apierrors.IsNotFound(err) {
 			return s, err
 		}

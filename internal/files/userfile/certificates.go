@@ -13,6 +13,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
 // ErrKeyMismatch means that none of the certificates matches the private key.
@@ -21,20 +23,27 @@ var ErrKeyMismatch = errors.New("private key does not match any certificate")
 // Certificates returns the certificates of a PEM file in file order. It fails if there are none. The file may also hold the
 // private key. Any other PEM block, such as a CRL, produces a warning.
 func Certificates(content []byte) ([]*x509.Certificate, Warnings, error) {
-	return parseCertificates(content, false)
+	return parseCertificates(content, x509.ParseCertificate, false)
+}
+
+// StoredCertificates is like Certificates, but for the chain of a revocation, which an earlier release may have accepted.
+func StoredCertificates(content []byte) ([]*x509.Certificate, Warnings, error) {
+	return parseCertificates(content, certs.ParseStored, false)
 }
 
 // TrustBundle is like Certificates, but for a file of independent root CAs. If Go rejects a well-formed root, TrustBundle skips
 // it with a warning and returns the others. For example, old system bundles contain roots with a negative serial number.
 func TrustBundle(content []byte) ([]*x509.Certificate, Warnings, error) {
-	certificates, warnings, err := parseCertificates(content, true)
+	certificates, warnings, err := parseCertificates(content, x509.ParseCertificate, true)
 	if err != nil {
 		return Certificates(content) // parse strictly to get an error that names the first invalid certificate
 	}
 	return certificates, warnings, nil
 }
 
-func parseCertificates(content []byte, skipUnsupported bool) ([]*x509.Certificate, Warnings, error) {
+type parseFunc func(der []byte) (*x509.Certificate, error)
+
+func parseCertificates(content []byte, parse parseFunc, skipUnsupported bool) ([]*x509.Certificate, Warnings, error) {
 	blocks, err := decodePEM(content)
 	if err != nil {
 		return nil, nil, err
@@ -44,7 +53,7 @@ func parseCertificates(content []byte, skipUnsupported bool) ([]*x509.Certificat
 	for _, b := range blocks {
 		switch {
 		case b.isCertificate():
-			certificate, err := b.certificate()
+			certificate, err := b.certificate(parse)
 			if err != nil && skipUnsupported && b.isIntact() {
 				warnings.Addf(b.line, "certificate is not trusted: %v", err)
 				continue
@@ -80,9 +89,9 @@ func (b block) isIntact() bool {
 	return err == nil && value.Tag == asn1.TagSequence
 }
 
-func (b block) certificate() (*x509.Certificate, error) {
+func (b block) certificate(parse parseFunc) (*x509.Certificate, error) {
 	if b.label != "TRUSTED CERTIFICATE" {
-		return x509.ParseCertificate(b.der)
+		return parse(b.der)
 	}
 	// In a TRUSTED CERTIFICATE block, OpenSSL appends trust settings to the certificate, so parse the two parts separately.
 	var certificate asn1.RawValue
@@ -99,7 +108,7 @@ func (b block) certificate() (*x509.Certificate, error) {
 			return nil, errors.New("its OpenSSL trust settings cannot be enforced; remove them with openssl x509 -in FILE")
 		}
 	}
-	return x509.ParseCertificate(certificate.FullBytes)
+	return parse(certificate.FullBytes)
 }
 
 // EncodeCertificates returns certificates as canonical PEM.

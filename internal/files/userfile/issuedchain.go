@@ -49,7 +49,7 @@ func IssuedCertificates(content []byte) (certificates []*x509.Certificate, _ err
 		if !b.isCertificate() && !strings.HasPrefix(b.label, "PKCS") && b.label != "CMS" {
 			continue
 		}
-		if certificate, err := b.certificate(); err == nil {
+		if certificate, err := b.certificate(x509.ParseCertificate); err == nil {
 			certificates = append(certificates, certificate)
 			continue
 		}

@@ -41,7 +41,7 @@ func (s *Server) findCertificate(ctx context.Context, serial string) (orderedCer
 	} else if err != nil {
 		return orderedCertificate{}, err
 	}
-	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	certificate, err := certs.ParseStored(record.Spec.Certificate)
 	return orderedCertificate{certificate, record}, err
 }
 

@@ -76,7 +76,7 @@ func (s *Service) predecessorOf(certificate *x509.Certificate, records []*pkiv1a
 
 // couldRenew reports whether a certificate has nothing that the series of a record was not granted.
 func (s *Service) couldRenew(record *pkiv1alpha1.IssuedCertificate, certificate *x509.Certificate) bool {
-	old, err := x509.ParseCertificate(record.Spec.Certificate)
+	old, err := certs.ParseStored(record.Spec.Certificate)
 	if err != nil || record.Spec.SelfRenewal == nil || record.Spec.IssuedBy != user.APIServerUser {
 		return false
 	}

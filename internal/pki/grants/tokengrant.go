@@ -76,7 +76,7 @@ func (s *Service) certificateOf(ctx context.Context, token *pkiv1alpha1.Enrollme
 	if err != nil {
 		return nil, nil, unavailable(err)
 	}
-	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	certificate, err := certs.ParseStored(record.Spec.Certificate)
 	if err != nil || s.checkCertificate(certificate, record) != nil {
 		return nil, nil, errUsed(token)
 	}

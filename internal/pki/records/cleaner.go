@@ -17,6 +17,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -153,7 +154,7 @@ func (c Cleaner) retentionOf(record *pkiv1alpha1.IssuedCertificate) (renewed, la
 }
 
 func (c Cleaner) markIfRevoked(ctx context.Context, record *pkiv1alpha1.IssuedCertificate) error {
-	if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil {
+	if certificate, err := certs.ParseStored(record.Spec.Certificate); err == nil {
 		if revocation := c.Revocations.Lookup(certificate); revocation != nil {
 			return c.Records.MarkRevoked(ctx, record.Name, revocation)
 		}

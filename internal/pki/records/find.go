@@ -76,7 +76,7 @@ func LastUse(
 			continue
 		}
 		// Verify the signature, because an external signer can store a certificate with any issuer name.
-		if certificate, err := x509.ParseCertificate(record.Spec.Certificate); err == nil && certificate.CheckSignatureFrom(ca) == nil {
+		if certificate, err := certs.ParseStored(record.Spec.Certificate); err == nil && certificate.CheckSignatureFrom(ca) == nil {
 			last = end
 		}
 	}

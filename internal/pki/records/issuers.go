@@ -81,7 +81,7 @@ func (s IssuerSet) FindBySignature(certificate *x509.Certificate) (found IssuerS
 func (s IssuerSet) OfRecord(record *pkiv1alpha1.IssuedCertificate) IssuerSet {
 	var certificate *x509.Certificate // parsed only if the name is not enough
 	found := s.Find(record.Spec.Issuer, func() []byte {
-		if certificate, _ = x509.ParseCertificate(record.Spec.Certificate); certificate != nil {
+		if certificate, _ = certs.ParseStored(record.Spec.Certificate); certificate != nil {
 			return certificate.AuthorityKeyId
 		}
 		return nil

@@ -4,7 +4,6 @@
 package records
 
 import (
-	"crypto/x509"
 	"hash/maphash"
 	"time"
 
@@ -46,7 +45,7 @@ func seriesKeyOf(record *pkiv1alpha1.IssuedCertificate) (_ seriesKey, ok bool) {
 	if record.Spec.SelfRenewal == nil {
 		return seriesKey{}, false
 	}
-	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	certificate, err := certs.ParseStored(record.Spec.Certificate)
 	if err != nil {
 		return seriesKey{}, false
 	}

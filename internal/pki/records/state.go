@@ -5,7 +5,6 @@ package records
 
 import (
 	"bytes"
-	"crypto/x509"
 	"sync"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/crypto/cryptobyte/asn1"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -56,7 +56,7 @@ func (i Issuer) signedUnder(id, der []byte) bool {
 	if known {
 		return signed
 	}
-	certificate, err := x509.ParseCertificate(der)
+	certificate, err := certs.ParseStored(der)
 	if err != nil {
 		return true // only the name is known
 	}

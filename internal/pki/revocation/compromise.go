@@ -37,7 +37,7 @@ func (c *creation) revokeKey(ctx context.Context, revokedTarget target) error {
 	}
 	var forbidden []string
 	for _, record := range records {
-		certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+		certificate, err := certs.ParseStored(record.Spec.Certificate)
 		if err != nil || bytes.Equal(certificate.RawTBSCertificate, revokedTarget.chain[0].RawTBSCertificate) {
 			continue
 		}

@@ -76,7 +76,7 @@ func unreadable() property { return property{kind: "unreadable"} }
 func propertiesOf(name string, spec pkiv1alpha1.IssuedCertificateSpec) []property {
 	properties := namesOf(spec.Subject, spec.SubjectAltNames)
 	// A certificate that is too large for its record cannot be used.
-	if certificate, err := x509.ParseCertificate(spec.Certificate); err == nil {
+	if certificate, err := certs.ParseStored(spec.Certificate); err == nil {
 		properties = append(properties, hasKey(certificate))
 	}
 	if name != spec.SerialNumber {

@@ -6,7 +6,6 @@ package revocation
 import (
 	"bytes"
 	"context"
-	"crypto/x509"
 	"fmt"
 	"slices"
 	"time"
@@ -15,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/warning"
 
+	"github.com/pinnace-io/pinnace/internal/certs"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -151,7 +151,7 @@ func (c Config) outlastLostRenewals(ctx context.Context, status *pkiv1alpha1.Cer
 // revokeRenewal returns a note for the user, unless there was nothing to do.
 func (c *creation) revokeRenewal(ctx context.Context, record *pkiv1alpha1.IssuedCertificate, reason pkiv1alpha1.RevocationReason) (note string, _ error) {
 	serial := record.Spec.SerialNumber
-	certificate, err := x509.ParseCertificate(record.Spec.Certificate)
+	certificate, err := certs.ParseStored(record.Spec.Certificate)
 	if err != nil {
 		return "", nil // a certificate that is too large for its record cannot be used
 	}

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"k8s.io/apiserver/pkg/authentication/user"
-	"k8s.io/client-go/util/cert"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -54,7 +54,7 @@ type entry struct {
 
 func newEntry(revocation *pkiv1alpha1.CertificateRevocation) *entry {
 	e := &entry{CertificateRevocation: revocation, keyID: revocation.Status.AdminKeyID}
-	if chain, err := cert.ParseCertsPEM([]byte(revocation.Spec.Certificate)); err == nil {
+	if chain, _, err := userfile.StoredCertificates([]byte(revocation.Spec.Certificate)); err == nil {
 		e.identifyLogin(chain[0])
 		if e.compromised() {
 			e.keyID = certs.KeyID(chain[0])

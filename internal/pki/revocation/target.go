@@ -63,7 +63,7 @@ type target struct {
 func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec) (target, error) {
 	path := field.NewPath("spec")
 	if spec.Certificate != "" {
-		chain, _, err := userfile.Certificates([]byte(spec.Certificate))
+		chain, _, err := userfile.StoredCertificates([]byte(spec.Certificate))
 		if err != nil {
 			return target{}, field.Invalid(path.Child("certificate"), field.OmitValueType{}, err.Error())
 		}
@@ -96,7 +96,7 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	}
 	var found []*x509.Certificate
 	for _, record := range records {
-		switch certificate, err := x509.ParseCertificate(record.Spec.Certificate); {
+		switch certificate, err := certs.ParseStored(record.Spec.Certificate); {
 		case err != nil:
 		case spec.Authority == "" || issuerIn(authority, certificate) != nil:
 			found = append(found, certificate)

@@ -4,7 +4,6 @@
 package certificates
 
 import (
-	"bytes"
 	"crypto/rsa"
 	"crypto/sha256"
 	"crypto/x509"
@@ -86,10 +85,7 @@ func (v Validation) checkRequestCached(data []byte) error {
 	return err
 }
 
-// hasMappedAddress reports whether a request has the encoding of a SAN with an IPv4-mapped IPv6 address. crypto/x509 refuses
-// such a request, but has no error type for it.
 func hasMappedAddress(data []byte) bool {
-	const tagLengthAndPrefix = "\x87\x10" + "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\xff\xff"
 	block, _ := pem.Decode(data)
-	return block != nil && bytes.Contains(block.Bytes, []byte(tagLengthAndPrefix))
+	return block != nil && certs.HasMappedName(block.Bytes)
 }
