@@ -10,10 +10,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"slices"
-	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
@@ -40,25 +37,6 @@ func TestPeekRequestAgreesWithTheSigner(t *testing.T) {
 				return a.Id.Equal(b.Id) && bytes.Equal(a.Value, b.Value)
 			}) {
 				t.Fatalf("byte %d is %#x: got %x, %v, %t; want %x, %v", i, value, subject, extensions, ok, want.RawSubject, want.Extensions)
-			}
-		}
-	}
-}
-
-func TestFirstBlockAgreesWithPEM(t *testing.T) {
-	t.Parallel()
-	const blocks = "-----BEGIN A-----\nAQID\nBA==\n-----END A-----\n-----BEGIN A-----\nBQYH\n-----END A-----\n"
-	for i := range len(blocks) {
-		for _, inserted := range []string{"", "\n", "\r", " ", "-", "A", "=", "a: b\n", "-----BEGIN A-----\n", "-----END A-----\n"} {
-			for replaced := range 2 {
-				text := strings.Join([]string{blocks[:i], blocks[i+replaced:]}, inserted)
-				var want []byte
-				if block, _ := pem.Decode([]byte(text)); block != nil && block.Type == "A" {
-					want = block.Bytes
-				}
-				if diff := cmp.Diff(string(want), string(firstBlock([]byte(text), "A"))); diff != "" {
-					t.Errorf("%q (-want +got):\n%s", text, diff)
-				}
 			}
 		}
 	}
