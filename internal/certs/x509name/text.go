@@ -70,6 +70,7 @@ func escape(text, special string) string {
 	// Records store the result and are found by it, so it must not change with Go's version of Unicode.
 	assigned := rangetable.Assigned("15.0.0")
 	var out strings.Builder
+	out.Grow(len(text))
 	for i, r := range text {
 		switch {
 		case !unicode.IsPrint(r) || !unicode.Is(assigned, r):

@@ -6,7 +6,6 @@ package certificatesigningrequest
 import (
 	"cmp"
 	"fmt"
-	"hash/maphash"
 	"strings"
 	"time"
 
@@ -15,7 +14,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/clock"
-	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
@@ -38,19 +36,15 @@ const (
 // certificate's expiry.
 type Columns struct {
 	clock clock.PassiveClock
-	// wide caches wideCells by their inputs. Even decoding the base64 of a request takes longer than all the other cells.
-	wide *lru.Cache
-	seed maphash.Seed
+	// The wide cells are cached, because even decoding the base64 of a request takes longer than all the other cells.
+	wide *cellCache
 }
-
-// cachedRows limits the cache of wide cells to about 3 MiB.
-const cachedRows = 4096
 
 type wideCells struct{ subject, names, notAfter string }
 
 // NewColumns returns columns that compute ages from the given clock.
 func NewColumns(clk clock.PassiveClock) Columns {
-	return Columns{clock: clk, wide: lru.New(cachedRows), seed: maphash.MakeSeed()}
+	return Columns{clock: clk, wide: newCellCache()}
 }
 
 // Definitions implements table.Columns. The column descriptions match kube-apiserver's. kube-apiserver takes them from the
@@ -81,23 +75,16 @@ func (c Columns) Cells(csr *certificatesv1.CertificateSigningRequest) []any {
 	if seconds := csr.Spec.ExpirationSeconds; seconds != nil {
 		requested = duration.HumanDuration(time.Duration(*seconds) * time.Second)
 	}
-	wide := c.wideCellsOf(csr.Spec.Request, csr.Status.Certificate)
+	wide := c.wide.get(csr.Spec.Request, csr.Status.Certificate)
 	return []any{
 		csr.Name, table.Age(c.clock, csr.CreationTimestamp), signer, csr.Spec.Username, requested, summary(&csr.Status),
 		wide.subject, wide.names, wide.notAfter,
 	}
 }
 
-func (c Columns) wideCellsOf(request, chain []byte) wideCells {
-	// The seed is secret, so a requester cannot choose a request that would show the names of another.
-	key := [2]uint64{maphash.Bytes(c.seed, request), maphash.Bytes(c.seed, chain)}
-	if cached, found := c.wide.Get(key); found {
-		return cached.(wideCells)
-	}
-	cells := wideCells{notAfter: notAfter(chain)}
-	cells.subject, cells.names = requestedNames(request)
-	c.wide.Add(key, cells)
-	return cells
+func wideCellsOf(request, chain []byte) wideCells {
+	subject, names := requestedNames(request)
+	return wideCells{subject: subject, names: names, notAfter: notAfter(chain)}
 }
 
 // requestedNames returns the subject and SANs of a PEM-encoded PKCS #10 request.

@@ -224,6 +224,24 @@ func TestWideCellsAreCachedByContent(t *testing.T) {
 	}
 }
 
+// A table reads all CSRs in order, so a cache that evicts its oldest rows would serve none of a long list.
+func TestWideCellsOfALongListAreCached(t *testing.T) {
+	columns, template := newColumns(), requestFor(t, &x509.CertificateRequest{DNSNames: []string{"a.test"}})
+	csrs := make([]*certificatesv1.CertificateSigningRequest, 10_000)
+	for i := range csrs {
+		csrs[i] = template.DeepCopy()
+		csrs[i].Spec.Request = fmt.Appendln(csrs[i].Spec.Request, i)
+	}
+	allocations := testing.AllocsPerRun(1, func() {
+		for _, csr := range csrs {
+			columns.Cells(csr)
+		}
+	})
+	if got := allocations / float64(len(csrs)); got > 15 {
+		t.Errorf("a repeated row takes %.0f allocations, want at most 15", got)
+	}
+}
+
 func certificateFor(t testing.TB, template *x509.Certificate) []byte {
 	t.Helper()
 	template.SerialNumber = big.NewInt(1)
