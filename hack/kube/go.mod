@@ -15,14 +15,14 @@ tool (
 require (
 	github.com/onsi/ginkgo/v2 v2.32.0
 	github.com/onsi/gomega v1.40.0
-	k8s.io/code-generator v0.37.3
-	k8s.io/component-base v0.37.3
-	k8s.io/kubernetes v1.37.3
-	k8s.io/sample-apiserver v0.37.3
+	k8s.io/code-generator v0.37.4
+	k8s.io/component-base v0.37.4
+	k8s.io/kubernetes v1.37.4
+	k8s.io/sample-apiserver v0.37.4
 )
 
 require (
-	cel.dev/expr v0.25.3 // indirect
+	cel.dev/expr v0.27.0 // indirect
 	cyphar.com/go-pathrs v0.2.7 // indirect
 	github.com/Azure/go-ansiterm v0.0.0-20261013165250-51075c6ea6bc // indirect
 	github.com/JeffAshton/win_pdh v0.0.0-20161109143554-76bb4ee9f0ab // indirect
@@ -34,7 +34,7 @@ require (
 	github.com/antlr4-go/antlr/v4 v4.13.1 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
 	github.com/blang/semver/v4 v4.0.0 // indirect
-	github.com/cenkalti/backoff/v7 v7.0.3 // indirect
+	github.com/cenkalti/backoff/v7 v7.1.5 // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/chai2010/gettext-go v1.0.2 // indirect
 	github.com/container-storage-interface/spec v1.12.1-0.20260720052920-cd9e7ad1ae09 // indirect
@@ -109,7 +109,7 @@ require (
 	github.com/opencontainers/image-spec v1.1.1 // indirect
 	github.com/opencontainers/runtime-spec v1.3.0 // indirect
 	github.com/opencontainers/selinux v1.15.1 // indirect
-	github.com/pandatix/go-abnf v0.5.5 // indirect
+	github.com/pandatix/go-abnf v0.6.0 // indirect
 	github.com/peterbourgon/diskv v2.0.1+incompatible // indirect
 	github.com/pmezard/go-difflib v1.0.1-0.20181226105442-5d4384ee4fb2 // indirect
 	github.com/pquerna/cachecontrol v0.2.0 // indirect
@@ -172,39 +172,39 @@ require (
 	gopkg.in/go-jose/go-jose.v2 v2.6.3 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1 // indirect
-	k8s.io/api v0.37.3 // indirect
-	k8s.io/apiextensions-apiserver v0.37.3 // indirect
-	k8s.io/apimachinery v0.37.3 // indirect
-	k8s.io/apiserver v0.37.3 // indirect
-	k8s.io/cli-runtime v0.37.3 // indirect
-	k8s.io/client-go v0.37.3 // indirect
-	k8s.io/cloud-provider v0.37.3 // indirect
-	k8s.io/cluster-bootstrap v0.37.3 // indirect
-	k8s.io/component-helpers v0.37.3 // indirect
-	k8s.io/controller-manager v0.37.3 // indirect
-	k8s.io/cri-api v0.37.3 // indirect
-	k8s.io/cri-client v0.37.3 // indirect
-	k8s.io/cri-streaming v0.37.3 // indirect
-	k8s.io/csi-translation-lib v0.37.3 // indirect
-	k8s.io/dynamic-resource-allocation v0.37.3 // indirect
-	k8s.io/endpointslice v0.37.3 // indirect
-	k8s.io/externaljwt v0.37.3 // indirect
+	k8s.io/api v0.37.4 // indirect
+	k8s.io/apiextensions-apiserver v0.37.4 // indirect
+	k8s.io/apimachinery v0.37.4 // indirect
+	k8s.io/apiserver v0.37.4 // indirect
+	k8s.io/cli-runtime v0.37.4 // indirect
+	k8s.io/client-go v0.37.4 // indirect
+	k8s.io/cloud-provider v0.37.4 // indirect
+	k8s.io/cluster-bootstrap v0.37.4 // indirect
+	k8s.io/component-helpers v0.37.4 // indirect
+	k8s.io/controller-manager v0.37.4 // indirect
+	k8s.io/cri-api v0.37.4 // indirect
+	k8s.io/cri-client v0.37.4 // indirect
+	k8s.io/cri-streaming v0.37.4 // indirect
+	k8s.io/csi-translation-lib v0.37.4 // indirect
+	k8s.io/dynamic-resource-allocation v0.37.4 // indirect
+	k8s.io/endpointslice v0.37.4 // indirect
+	k8s.io/externaljwt v0.37.4 // indirect
 	k8s.io/gengo/v2 v2.0.0-20260408192533-25e2208e0dc3 // indirect
 	k8s.io/klog/v2 v2.140.0 // indirect
-	k8s.io/kms v0.37.3 // indirect
-	k8s.io/kube-aggregator v0.37.3 // indirect
-	k8s.io/kube-controller-manager v0.37.3 // indirect
+	k8s.io/kms v0.37.4 // indirect
+	k8s.io/kube-aggregator v0.37.4 // indirect
+	k8s.io/kube-controller-manager v0.37.4 // indirect
 	k8s.io/kube-openapi v0.0.0-20260721132016-d427ff9ee9ad // indirect
-	k8s.io/kube-proxy v0.37.3 // indirect
-	k8s.io/kube-scheduler v0.37.3 // indirect
-	k8s.io/kubectl v0.37.3 // indirect
-	k8s.io/kubelet v0.37.3 // indirect
-	k8s.io/metrics v0.37.3 // indirect
-	k8s.io/mount-utils v0.37.3 // indirect
-	k8s.io/pod-security-admission v0.37.3 // indirect
-	k8s.io/streaming v0.37.3 // indirect
+	k8s.io/kube-proxy v0.37.4 // indirect
+	k8s.io/kube-scheduler v0.37.4 // indirect
+	k8s.io/kubectl v0.37.4 // indirect
+	k8s.io/kubelet v0.37.4 // indirect
+	k8s.io/metrics v0.37.4 // indirect
+	k8s.io/mount-utils v0.37.4 // indirect
+	k8s.io/pod-security-admission v0.37.4 // indirect
+	k8s.io/streaming v0.37.4 // indirect
 	k8s.io/utils v0.0.0-20260626114624-be93311217bd // indirect
-	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.36.0 // indirect
+	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.37.3 // indirect
 	sigs.k8s.io/json v0.0.0-20250730193827-2d320260d730 // indirect
 	sigs.k8s.io/kustomize/api v0.21.1 // indirect
 	sigs.k8s.io/kustomize/kustomize/v5 v5.8.1 // indirect

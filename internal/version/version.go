@@ -20,7 +20,7 @@ const (
 	etcdModule       = "go.etcd.io/etcd/server/v3"
 
 	// These versions are used in test binaries, whose build information lists no modules. A test checks them against go.mod.
-	kubernetesVersion = "v1.37.3"
+	kubernetesVersion = "v1.37.4"
 	etcdVersion       = "v3.7.5"
 )
 
@@ -34,7 +34,7 @@ type Info struct {
 	Pinnace string `json:"pinnace"`
 	// Commit is the source commit of this module, or empty if the build did not record it.
 	Commit string `json:"commit,omitempty"`
-	// Kubernetes is the kube-apiserver version that Pinnace matches, such as "v1.37.3".
+	// Kubernetes is the kube-apiserver version that Pinnace matches, such as "v1.37.4".
 	Kubernetes string `json:"kubernetes"`
 	// Etcd is the version of the embedded etcd, such as "v3.7.5".
 	Etcd string `json:"etcd"`
