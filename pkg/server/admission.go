@@ -6,16 +6,18 @@ package server
 import (
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/admission"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // buildAdmissionChain lists all admission steps in the order in which they run. The chain runs twice: once for the steps that
 // mutate, and then for those that validate. Flags select only the named plugins, whose order is in pkg/admission.
 // CRDs and custom resources have a server of their own, and internal/apiserver/customresources puts its checks around this chain.
 // For a generated kind with a CRD schema, internal/apiserver/endpoints/documents wraps it too, but admits whatever it admits.
-func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admission.Interface) admission.Interface {
+func (c *Config) buildAdmissionChain(policyParameters, namedPlugins admission.Interface) admission.Interface {
 	// A custom server can turn admission off, but projection never signs a write without its permission check.
 	if namedPlugins == nil && len(c.options.DaemonSetNamespaces) == 0 {
 		return nil
@@ -24,7 +26,7 @@ func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admi
 	if c.enrollment != nil {
 		steps = append(steps, c.enrollment.Admission())
 	}
-	steps = append(steps, c.projection.Check, prefetchPolicyParameters, namedPlugins)
+	steps = append(steps, c.projection.Check, policyParameters, namedPlugins)
 	if c.certificates != nil {
 		steps = append(steps, c.certificates.GrantAdmission())
 	}
@@ -36,4 +38,10 @@ func (c *Config) buildAdmissionChain(prefetchPolicyParameters, namedPlugins admi
 
 	// This wrapper admits whatever the steps admit.
 	return c.handlers.trackAdmission(admission.NewChainHandler(steps...))
+}
+
+// isPKIRequest keeps a missing permission for a policy's parameters from blocking a revocation.
+func (c *Config) isPKIRequest(a admission.Attributes, _ metav1.Object) bool {
+	served, err := c.servedAs(pkiv1alpha1.SchemeGroupVersion)
+	return err == nil && a.GetResource().Group == served.Group
 }

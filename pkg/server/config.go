@@ -39,6 +39,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
@@ -301,9 +302,9 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
 	parameters := policyparams.NewInitializer(c.Informers, client, dynamicClient, config.DrainedNotify())
 	webhooks := c.webhookSettings()
-	author, authorInitializer := c.newAuthorAdmission()
+	var clusterPlugins authoradmission.Plugins
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
-		config.EffectiveVersion, parameters, authorInitializer, loopbackInitializer{c}, webhooks.Initializer, c.testKinds.Initializers)
+		config.EffectiveVersion, parameters, &clusterPlugins, loopbackInitializer{c}, webhooks.Initializer, c.testKinds.Initializers)
 	if err == nil {
 		err = c.setWebhookTransform(webhooks.Transform)
 	}
@@ -330,10 +331,14 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	c.applyBackup(ctx, o.Backup)
+	author, err := c.newAuthorAdmission(clusterPlugins, parameters, webhooks.Transform)
+	if err != nil {
+		return fmt.Errorf("configuring admission: %w", err)
+	}
 	if err := c.applyProjection(ctx, clientConfig, author); err != nil {
 		return err
 	}
-	config.AdmissionControl = c.buildAdmissionChain(parameters.Prefetch(), config.AdmissionControl)
+	config.AdmissionControl = c.buildAdmissionChain(parameters.Step(c.isPKIRequest), config.AdmissionControl)
 	return c.applyStorage()
 }
 

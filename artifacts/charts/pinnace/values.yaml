@@ -40,8 +40,8 @@ defaultPodSigner: auto
 daemonSetNamespaces: []
 # Lets the copies keep the labels app.kubernetes.io/instance and managed-by. Do not set this if a deployment tool prunes by them.
 daemonSetRecommendedLabels: false
-# Validating webhooks for daemonsets.apps that Pinnace cannot reach, by name. List only those that ignore the user: the cluster
-# still calls them, but with Pinnace as the user. See docs/operations/daemonsets.md#admission.
+# Webhooks and policies for daemonsets.apps that Pinnace cannot reach or that are not idempotent, by name. List only those that ignore
+# the user: the cluster still applies them, but with Pinnace as the user. See docs/operations/daemonsets.md#admission.
 daemonSetExemptWebhooks: []
 # In aggregated mode, reserves a part of kube-apiserver's capacity for the requests that Pinnace needs to serve yours. Turn it off only if you
 # may not manage FlowSchemas and PriorityLevelConfigurations. See docs/operations/aggregated.md#priority-levels.

@@ -50,8 +50,9 @@ type recordUpdate struct{ stored, next record }
 func (c *controller) latestRecord(name cache.ObjectName, stored record) record {
 	value, _ := c.unstoredRecords.Load(name)
 	update, found := value.(recordUpdate)
-	// An authorized change of the annotations says nothing about the copy.
+	// What an authorized change records says nothing about the copy.
 	update.stored.Annotations, update.next.Annotations = stored.Annotations, stored.Annotations
+	update.stored.Mutated, update.next.Mutated = stored.Mutated, stored.Mutated
 	if found && update.stored == stored {
 		return update.next
 	}

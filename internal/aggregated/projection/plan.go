@@ -70,8 +70,8 @@ func (p *Projector) checkOwnership(source, native *appsv1.DaemonSet, r record, m
 	case r.owns(source, native), r.Adopting && r.matchesCopy(native), p.key.isRestoredCopy(native, r):
 		return outcome{}, false
 	case native.Labels[sourceUIDLabel] == string(source.UID) && native.Annotations[revisionAnnotation] != "":
-		return p.needsAdoption(source, reasonSourceOutdated,
-			"The native DaemonSet was written from another version of this DaemonSet, as after a restore from a backup. Bring this one up to date, then run"), true
+		return outcome{reason: reasonSourceOutdated, stalled: true, message: "The native DaemonSet was written from another version of " +
+			"this DaemonSet, as after a restore from a backup. To apply the current manifest and adopt, run: " + applyAndAdoptCommand(source, false)}, true
 	default:
 		return p.needsAdoption(source, reasonNameConflict,
 			"A native DaemonSet of this name exists and does not belong to this DaemonSet. To overwrite it, run"), true

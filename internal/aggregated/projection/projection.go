@@ -4,12 +4,13 @@
 // Package projection runs the DaemonSets of a renamed API group. For each such DaemonSet, the source, it maintains a
 // native DaemonSet of the same name, the copy. See docs/adr/0019-daemonset-projection.md.
 //
-// A write passes through four steps:
+// A write passes through five steps:
 //
 //  1. admission.go requires the user's permission for the same write to the copy.
-//  2. verdict.go tries that write as a dry run and in the author's name, and refuses what the cluster would refuse.
-//  3. storage.go stores a signed record (record.go) with the source.
-//  4. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the verdict.
+//  2. mutation.go passes the user's request to the cluster's mutating rules for apps/v1.
+//  3. verdict.go tries the write of the copy as a dry run, and passes the user's request to the validating rules.
+//  4. storage.go stores a signed record (record.go) with the source.
+//  5. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the verdict.
 //
 // The response to a deletion waits for the last step (completion.go), and monitor.go reports a change that does not reach it.
 package projection
@@ -79,7 +80,7 @@ type Config struct {
 	KeyNamespace string
 	// Authorizer checks a user's permissions for native DaemonSets.
 	Authorizer authorizer.UnconditionalAuthorizer
-	// Author applies the cluster's admission to that user. It is needed only with namespaces.
+	// Author applies the cluster's admission to that user's request. It is needed only with namespaces.
 	Author *authoradmission.Admission
 }
 

@@ -50,6 +50,9 @@ type record struct {
 	// Annotations is the hash of the source's annotations. It is not in the digest. The records of v0.6.0 and earlier lack it.
 	// Those releases let users without the native permission change annotations, so they are not copied while it is empty.
 	Annotations string `json:"annotations,omitempty"`
+	// Mutated is true once the source stores what the cluster's mutating rules make of it. The records of v0.10.0 and earlier lack it.
+	// A longer key would not fit in maxRecordSize.
+	Mutated bool `json:"m,omitempty"`
 
 	// Deletion is the propagation policy with which the source DaemonSet was deleted. The policy cannot be read later from the
 	// orphan or foregroundDeletion finalizer: the source has no dependents, so the garbage collector removes those finalizers
@@ -102,6 +105,12 @@ func (k signingKey) annotationsID(annotations map[string]string) string {
 
 func (k signingKey) sameAnnotations(a, b *appsv1.DaemonSet) bool {
 	return k.annotationsID(a.Annotations) == k.annotationsID(b.Annotations)
+}
+
+// contentID identifies what the cluster's rules can judge about a source, including the annotations that its copy does not get.
+func (k signingKey) contentID(source *appsv1.DaemonSet) (string, error) {
+	revision, err := k.revision(source)
+	return revision + k.annotationsID(source.Annotations), err
 }
 
 // copyRevision extends the revision by the annotations that are copied. An upgrade does not change it, and so writes no copy:

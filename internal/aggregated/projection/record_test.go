@@ -126,7 +126,8 @@ func TestLargestRecordFits(t *testing.T) {
 	source := signedSource(t, record{Applied: testKey.mac(), Pending: testKey.mac(), CopyUID: uuid.NewUUID(),
 		SourceGeneration: math.MaxInt64, Template: testKey.mac()[:shortHashLength], Namespace: testKey.namespaceID(nil),
 		CopySpec: testKey.mac()[:shortHashLength], Restored: testKey.revisionID(strings.Repeat("x", maxRecordSize)),
-		Annotations: testKey.annotationsID(nil), CopyGeneration: math.MaxInt64, Adopting: true, Deletion: metav1.DeletePropagationForeground})
+		Annotations: testKey.annotationsID(nil), CopyGeneration: math.MaxInt64, Adopting: true, Mutated: true,
+		Deletion: metav1.DeletePropagationForeground})
 	if size := len(recordAnnotation) + len(source.Annotations[recordAnnotation]); size > maxRecordSize {
 		t.Errorf("the record has %d bytes, want at most %d", size, maxRecordSize)
 	}

@@ -18,6 +18,8 @@ type requestState struct {
 	fromGarbageCollector bool
 
 	namespace atomic.Pointer[corev1.Namespace]
+	// mutation is the last pass of the mutating rules. A request writes at most one source.
+	mutation atomic.Pointer[mutation]
 	// verdicts maps each question to its refusal, or to nil.
 	verdicts sync.Map
 	// adopted maps the name of a source to the native DaemonSet, or nil, whose adoption the verdict is about.

@@ -43,11 +43,11 @@ func (k signingKey) isOnlyRestarted(source, native *appsv1.DaemonSet, r record) 
 
 // sameTemplate reports whether native was written from the source's current template, whose ID is given.
 func (r record) sameTemplate(source, native *appsv1.DaemonSet, id string) bool {
-	if r.Template != "" {
-		return r.Template == id
+	if r.Template == id {
+		return true
 	}
-	// An adoption or a restore has no recorded template. Only the list of copied keys tells an addition from a key that the source
-	// has lost.
+	// An adoption or a restore has no recorded template, and a source can have inherited the copy's. Only the list of copied keys
+	// tells an addition from a key that the source has lost.
 	_, added := splitAdditions(source, native)
 	template := source.Spec.Template
 	template.Labels = labels.Merge(added.Labels, template.Labels)

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -94,5 +93,5 @@ func (c *sourceClient) release(ctx context.Context, source *appsv1.DaemonSet) er
 }
 
 func removeFinalizer(source *appsv1.DaemonSet) {
-	source.Finalizers = slices.DeleteFunc(source.Finalizers, func(f string) bool { return f == finalizer })
+	source.Finalizers = otherFinalizers(source)
 }

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/leftovers"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
@@ -73,6 +74,15 @@ func (p *Projector) needsAdoption(source *appsv1.DaemonSet, reason, explanation 
 
 func (p *Projector) adoptCommand(source *appsv1.DaemonSet) string {
 	return fmt.Sprintf("kubectl annotate -n %s %s %s=true", source.Namespace, p.sources.qualifiedName(source.Name), adoptAnnotation)
+}
+
+// applyAndAdoptCommand returns one request for both, because an adoption by itself would roll the pods back to the stored spec.
+func applyAndAdoptCommand(source *appsv1.DaemonSet, keep bool) string {
+	annotations := adoptAnnotation + "=true"
+	if keep {
+		annotations += " " + leftovers.KeepAnnotation + "=true"
+	}
+	return fmt.Sprintf("kubectl annotate --local -f MANIFEST %s -o yaml | kubectl apply -n %s -f -", annotations, source.Namespace)
 }
 
 func (p *Projector) synced(source, native *appsv1.DaemonSet, r record) outcome {

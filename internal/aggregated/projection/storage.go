@@ -134,6 +134,7 @@ func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.Da
 	delete(source.Annotations, recordAnnotation)
 
 	r, valid := s.key.verify(old)
+	mutated := r.Mutated || source.Generation != old.Generation
 	switch {
 	case adopting:
 		if r, err = s.adoptionRecord(ctx, source, r); err != nil {
@@ -150,6 +151,7 @@ func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.Da
 	case deleting:
 		r.setDeletion(propagationPolicy(source))
 	}
+	r.Mutated = mutated
 	if adopting || changed {
 		r.Annotations = s.key.annotationsID(source.Annotations)
 	}

@@ -94,7 +94,7 @@ func (c *controller) project(ctx context.Context, source *appsv1.DaemonSet, plan
 	mirrorStatus(desired, native, true)
 	r = record{
 		Applied: revision, CopyUID: native.UID, CopyGeneration: native.Generation, SourceGeneration: source.Generation, Template: template,
-		CopySpec: copySpec, Restored: r.Restored, Namespace: r.Namespace, Annotations: r.Annotations,
+		CopySpec: copySpec, Restored: r.Restored, Namespace: r.Namespace, Annotations: r.Annotations, Mutated: r.Mutated,
 	}
 	if err := c.key.sign(desired, r); err != nil {
 		return err
@@ -118,10 +118,17 @@ func (c *controller) storeRecord(ctx context.Context, source *appsv1.DaemonSet, 
 	return c.sources.update(ctx, source, desired)
 }
 
+const roleBindingAdvice = `Pinnace needs its RoleBinding "pinnace:daemonsets" in this namespace, and loses it if the namespace is deleted. ` +
+	`To create it again, run "helm upgrade" with the release's values, or apply Pinnace's manifests`
+
+// getNative returns a native DaemonSet, or nil if it does not exist.
 func (p *Projector) getNative(ctx context.Context, namespace, name string) (*appsv1.DaemonSet, error) {
 	native, err := p.host.AppsV1().DaemonSets(namespace).Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil, nil
+	}
+	if refusal, found := errors.AsType[*apierrors.StatusError](err); found && apierrors.IsForbidden(err) {
+		refusal.ErrStatus.Message += ". " + roleBindingAdvice
 	}
 	if err != nil {
 		return nil, err

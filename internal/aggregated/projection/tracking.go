@@ -4,7 +4,6 @@
 package projection
 
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
 const (
@@ -83,7 +83,7 @@ func removeClaims(native *appsv1.DaemonSet) {
 func claims(native *appsv1.DaemonSet) (keys []string) {
 	for field, values := range map[string]map[string]string{"labels": native.Labels, "annotations": native.Annotations} {
 		for key := range values {
-			if isClaim(native, key) && isFromClient(native, field, key) {
+			if isClaim(native, key) && isFromClient(native, []string{"metadata", field}, key) {
 				keys = append(keys, key)
 			}
 		}
@@ -92,17 +92,14 @@ func claims(native *appsv1.DaemonSet) (keys []string) {
 	return keys
 }
 
-// isFromClient reports whether a client other than Pinnace set a label or annotation. What mutating admission adds has no field
-// manager. In doubt, the result is true, so that the pods stay.
-func isFromClient(native *appsv1.DaemonSet, field, key string) bool {
+// isFromClient reports whether a client other than Pinnace set a key in the labels or annotations at a path. What mutating admission
+// adds has no field manager. In doubt, the result is true, so that the pods stay.
+func isFromClient(native *appsv1.DaemonSet, path []string, key string) bool {
+	var field fieldpath.Path
+	for _, name := range append(slices.Clone(path), key) {
+		field = append(field, fieldpath.FieldNameElement(name))
+	}
 	return len(native.ManagedFields) == 0 || slices.ContainsFunc(native.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
-		if entry.Manager == Name || entry.FieldsV1 == nil {
-			return false
-		}
-		var managed struct {
-			Metadata map[string]map[string]any `json:"f:metadata"`
-		}
-		err := json.Unmarshal(entry.FieldsV1.GetRawBytes(), &managed)
-		return err != nil || managed.Metadata["f:"+field]["f:"+key] != nil
+		return entry.Manager != Name && fieldsOf(entry).Has(field)
 	})
 }

@@ -25,14 +25,17 @@ import (
 // maxDryRuns bounds the attempts of one verdict, if other clients keep replacing the native DaemonSet.
 const maxDryRuns = 3
 
-// verdict refuses a request if the cluster would refuse the author's same request for the copy. It is the last step of validating
+// verdict refuses a request if the cluster would refuse the author's same request for the copy. It is the last step of
 // admission, so it also sees dry runs, but no request that is refused already. Its Projector sends only dry runs.
 type verdict struct {
 	*Projector
 	author *authoradmission.Admission
 }
 
-var _ admission.ValidationInterface = verdict{}
+var (
+	_ admission.MutationInterface   = verdict{}
+	_ admission.ValidationInterface = verdict{}
+)
 
 func newVerdict(p *Projector, author *authoradmission.Admission) verdict {
 	dry := *p
@@ -46,11 +49,18 @@ func (verdict) Handles(admission.Operation) bool { return true }
 
 // Validate implements admission.ValidationInterface.
 func (v verdict) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	if a.GetResource().GroupResource() != v.sources.resource.GroupResource() || isController(ctx) {
+	if !v.isAuthorsRequest(ctx, a) {
 		return nil
 	}
-	err := v.judge(ctx, a)
-	// A refusal would block the deletion of the namespace, in which no pod can start anyway.
+	return v.unlessNamespaceEnds(ctx, a, v.judge(ctx, a))
+}
+
+func (v verdict) isAuthorsRequest(ctx context.Context, a admission.Attributes) bool {
+	return a.GetResource().GroupResource() == v.sources.resource.GroupResource() && !isController(ctx)
+}
+
+// unlessNamespaceEnds drops a refusal that would block the deletion of the namespace, in which no pod can start anyway.
+func (v verdict) unlessNamespaceEnds(ctx context.Context, a admission.Attributes, err error) error {
 	if err != nil && a.GetOperation() != admission.Create && v.isNamespaceEnding(ctx, a.GetNamespace()) {
 		return nil
 	}
@@ -77,6 +87,8 @@ func (v verdict) judge(ctx context.Context, a admission.Attributes) error {
 		return v.unprojectedWrite(ctx, source, old)
 	case source.DeletionTimestamp != nil:
 		return v.terminatingWrite(ctx, a, source, old)
+	case isExempt(a, source, old):
+		return nil
 	default:
 		return v.write(ctx, a, source, cmp.Or(old, &appsv1.DaemonSet{}))
 	}
@@ -87,10 +99,10 @@ func (v verdict) isNamespaceEnding(ctx context.Context, name string) bool {
 	return err == nil && (namespace == nil || namespace.DeletionTimestamp != nil)
 }
 
-// question identifies the content that a verdict is about, by the revisions of the copy before and after the request.
+// question identifies the content that a verdict is about, by the IDs of the source's content before and after the request.
 type question struct {
-	name, oldRevision, revision string
-	adopting                    bool
+	name, oldContent, content string
+	adopting                  bool
 	// deletion is empty for a write.
 	deletion metav1.DeletionPropagation
 }
@@ -107,13 +119,27 @@ func decide(ctx context.Context, q question, ask func() error) error {
 	for attempt := 1; isRace(err) && attempt < maxDryRuns; attempt++ {
 		err = ask()
 	}
-	// A webhook that fails open also does so when the request runs out of time, so even nil is no verdict then.
-	if ctx.Err() != nil || (err != nil && !isRefusal(err)) {
-		err = apierrors.NewTooManyRequests(fmt.Sprintf(
-			"the cluster did not say in time whether it accepts this request for the native DaemonSet, so nothing was changed: %v", cmp.Or(err, ctx.Err())), 1)
-	}
+	err = inconclusiveAsRetry(ctx, err)
 	verdicts.Store(q, err)
 	return err
+}
+
+// inconclusiveAsRetry returns an acceptance or a refusal unchanged, and otherwise an error after which clients try again.
+func inconclusiveAsRetry(ctx context.Context, err error) error {
+	// A webhook that fails open also does so when the request runs out of time, so even nil is no verdict then.
+	if ctx.Err() == nil && (err == nil || isRefusal(err)) {
+		return err
+	}
+	return apierrors.NewTooManyRequests(fmt.Sprintf(
+		"the cluster did not say in time whether it accepts this request for the native DaemonSet, so nothing was changed: %v", cmp.Or(err, ctx.Err())), 1)
+}
+
+// preferAuthors returns the error to report. The author's refusal comes first, because the host's has Pinnace's name.
+func preferAuthors(authorErr, hostErr error) error {
+	if isRefusal(authorErr) && !apierrors.HasStatusCause(authorErr, authoradmission.Unreachable) {
+		return authorErr
+	}
+	return cmp.Or(hostErr, authorErr)
 }
 
 // isRefusal reports whether err is about the request, and not a race or a failure to get the request to the cluster's admission.

@@ -36,7 +36,7 @@ func (r *recordedWarnings) AddWarning(_, text string) { *r = append(*r, text) }
 func testVerdict(source *appsv1.DaemonSet, objects ...runtime.Object) (verdict, *fake.Clientset) {
 	host := fake.NewClientset(append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})...)
 	p := &Projector{key: testKey, requestHost: host, sources: &sourceClient{}, namespaces: namespaceList{source.Namespace}}
-	return newVerdict(p, authoradmission.New(authoradmission.Config{})), host
+	return newVerdict(p, authoradmission.New(nil)), host
 }
 
 func updateOf(source, old *appsv1.DaemonSet) admission.Attributes {
@@ -81,7 +81,7 @@ func TestDecide(t *testing.T) {
 		ctx, _ := withRequestState(t.Context())
 		asked := 0
 		for range 2 { // the second attempt reuses the verdict
-			err := decide(ctx, question{revision: "a"}, func() error {
+			err := decide(ctx, question{content: "a"}, func() error {
 				asked++
 				return test.responses[asked-1]
 			})
@@ -89,7 +89,7 @@ func TestDecide(t *testing.T) {
 				t.Errorf("%s: got %v after %d dry runs, want code %d after %d", name, err, asked, test.want, len(test.responses))
 			}
 		}
-		if err := decide(ctx, question{revision: "b"}, func() error { return apierrors.NewServiceUnavailable("") }); !apierrors.IsServiceUnavailable(err) {
+		if err := decide(ctx, question{content: "b"}, func() error { return apierrors.NewServiceUnavailable("") }); !apierrors.IsServiceUnavailable(err) {
 			t.Errorf("%s: other content got %v, want a verdict of its own", name, err)
 		}
 	}

@@ -4,7 +4,6 @@
 package projection
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -24,11 +23,11 @@ func (v verdict) deletion(ctx context.Context, a admission.Attributes, source *a
 		return nil // the namespace controller deletes the copy, and nobody can use the name again
 	}
 	r, _ := v.key.verify(source)
-	revision, err := v.key.copyRevision(source, r)
+	content, err := v.key.contentID(source)
 	if err != nil {
 		return err
 	}
-	return decide(ctx, question{name: source.Name, oldRevision: revision, deletion: policy}, func() error {
+	return decide(ctx, question{name: source.Name, oldContent: content, deletion: policy}, func() error {
 		v.awaitCopy(ctx, source)
 		return v.tryDeletion(ctx, a, source, r, policy)
 	})
@@ -58,7 +57,7 @@ func (v verdict) tryDeletion(ctx context.Context, a admission.Attributes, source
 	planned := planDeletion(source, native, r)
 	// Orphaning is the way out of a stored deletion that the cluster has begun to refuse.
 	if !orphans || !terminating || planned.remove != nil {
-		if err := v.dryRunDeletion(ctx, a, v.asCopy(source, copied), hostRequest(planned, copied, policy), policy); err != nil {
+		if err := v.dryRunDeletion(ctx, a, v.storedAsRunning(source, copied), hostRequest(planned, copied, policy)); err != nil {
 			return err
 		}
 	}
@@ -99,13 +98,16 @@ func hostRequest(planned deletionPlan, copied *appsv1.DaemonSet, policy metav1.D
 
 // dryRunDeletion asks for both verdicts at once, so that a collection behind a webhook takes as long as a native one. The author's
 // does not depend on the plan, which can change until the controller acts.
-func (v verdict) dryRunDeletion(ctx context.Context, a admission.Attributes, old *appsv1.DaemonSet, request deletionPlan, policy metav1.DeletionPropagation) error {
+func (v verdict) dryRunDeletion(ctx context.Context, a admission.Attributes, old *appsv1.DaemonSet, request deletionPlan) error {
 	var hostErr error
 	var host sync.WaitGroup
 	host.Go(func() { hostErr = v.carryOut(ctx, request) })
-	authorErr := v.author.Delete(ctx, a, old, policy)
+	authorErr := v.author.Mutate(ctx, a, nil, old)
+	if authorErr == nil {
+		authorErr = v.author.Validate(ctx, a, nil, old)
+	}
 	host.Wait()
-	return cmp.Or(hostErr, authorErr)
+	return preferAuthors(authorErr, hostErr)
 }
 
 // terminatingWrite judges an update of a source that is being deleted. No such update reaches the copy.
@@ -119,10 +121,8 @@ func (v verdict) terminatingWrite(ctx context.Context, a admission.Attributes, s
 		return v.forbidden(source, "it is being deleted, so the change would not reach its pods. "+
 			`Apply it again once it is gone. To keep the pods of a copy that still exists, first delete it with "--cascade=orphan"`)
 	}
-	if !hasSameContent(source, old) {
-		before := desiredCopy(old, nil, r, v.sources.qualifiedName(old.Name), "")
-		after := desiredCopy(source, nil, r, v.sources.qualifiedName(old.Name), "")
-		if err := v.author.Write(ctx, a, after, before); err != nil {
+	if !isExempt(a, source, old) {
+		if err := v.author.Validate(ctx, a, asNative(source), asNative(old)); err != nil {
 			return err
 		}
 	}

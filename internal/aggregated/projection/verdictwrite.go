@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"slices"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -35,10 +34,6 @@ type writeRequest struct {
 
 // write judges a creation, for which old is empty, or an update. It modifies source.
 func (v verdict) write(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
-	statusOnly := a.GetSubresource() != ""
-	if statusOnly && hasSameContent(source, old) && apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences) {
-		return nil
-	}
 	w := writeRequest{
 		Attributes: a, source: source, old: old, adopting: requestsAdoption(source, old),
 		restoring: old.UID == "" && metav1.HasAnnotation(source.ObjectMeta, recordAnnotation),
@@ -54,10 +49,12 @@ func (v verdict) write(ctx context.Context, a admission.Attributes, source, old 
 		return err
 	}
 	w.changed = revision != oldRevision || w.adopting
-	if !w.changed && (statusOnly || !slices.Equal(source.Finalizers, old.Finalizers)) {
-		return nil
+	q := question{name: source.Name, adopting: w.adopting}
+	q.content, err = v.key.contentID(source)
+	q.oldContent, oldErr = v.key.contentID(old)
+	if err := cmp.Or(err, oldErr); err != nil {
+		return err
 	}
-	q := question{name: source.Name, oldRevision: oldRevision, revision: revision, adopting: w.adopting}
 	return decide(ctx, q, func() error { return v.tryWrite(ctx, w) })
 }
 
@@ -73,7 +70,7 @@ func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
 	planned, err := v.planRequest(ctx, w)
 	if apierrors.IsForbidden(err) && (w.restoring || !w.changed) { // Pinnace has no RoleBinding yet
 		warnNotProjected(ctx, copyFailed(err).message)
-		return v.admitWrite(ctx, w, v.asCopy(w.source, nil), plan{})
+		return v.validateWrite(ctx, w, nil, plan{})
 	}
 	if err != nil {
 		return err
@@ -86,13 +83,16 @@ func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
 		return v.nameTaken(w, planned.native)
 	}
 	result, err := v.dryRunWrite(ctx, cmp.Or(planned.next, planned.native))
-	if err != nil {
+	if m := requestStateFrom(ctx).mutation.Load(); err == nil && m != nil && planned.next != nil {
+		err = v.checkRepeat(m.input, m.output, result)
+	}
+	if err := v.afterDryRun(ctx, w, result, planned, err); err != nil {
 		return err
 	}
 	if takesOver {
 		requestStateFrom(ctx).awaited.Store(w.source.Name, true)
 	}
-	return v.admitWrite(ctx, w, result, planned)
+	return nil
 }
 
 // planRequest returns the plan that the controller will have once the request is stored.
@@ -113,7 +113,8 @@ func (v verdict) planRequest(ctx context.Context, w writeRequest) (plan, error) 
 // tryBlockedWrite judges content that reaches the copy only once a problem has ended, perhaps without another request.
 func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned plan) error {
 	creating := w.old.UID == "" && !w.restoring
-	if creating && planned.native != nil {
+	switch {
+	case creating && planned.native != nil:
 		// If the source exists, storage fails a creation with the usual error, and retries an apply as an update.
 		existing, err := v.sources.get(ctx, cache.MetaObjectToName(w.source))
 		if err != nil {
@@ -122,23 +123,34 @@ func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned pl
 		if existing == nil {
 			return v.nameTaken(w, planned.native)
 		}
-	} else {
+	case planned.problem.stalled && w.old.UID != "" && !w.adopting && !hasSameContent(w.source, w.old):
+		return v.forbidden(w.source, fmt.Sprintf("the change would not reach its pods, because it reports %s. "+
+			"To make the change and adopt in one request, run: %s", planned.problem.reason,
+			applyAndAdoptCommand(w.source, planned.problem.reason == reasonOutlivedNamespace)))
+	default:
 		warnNotProjected(ctx, planned.problem.message)
 	}
 	if !w.changed {
-		return nil
+		return v.validateWrite(ctx, w, nil, plan{})
 	}
 	// An update, unlike a creation, needs no quota.
 	next := v.asCopy(w.source, nil)
 	if !creating && planned.native != nil && apiequality.Semantic.DeepEqual(next.Spec.Selector, planned.native.Spec.Selector) {
 		next = v.asCopy(w.source, planned.native)
 	}
-	// The host finds that a name is taken only after its admission.
 	result, err := v.dryRunWrite(ctx, next)
-	if err != nil && (planned.native == nil || !isRace(err)) {
-		return err
+	if planned.native != nil && isRace(err) {
+		err = nil // the host finds that a name is taken only after its admission
 	}
-	return v.admitWrite(ctx, w, cmp.Or(result, next), plan{})
+	return v.afterDryRun(ctx, w, result, plan{}, err)
+}
+
+// afterDryRun completes a verdict. As in the cluster, no validating rule gets an invalid object.
+func (v verdict) afterDryRun(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan, hostErr error) error {
+	if hostErr != nil && (!isRefusal(hostErr) || invalidFields(hostErr) != nil) {
+		return hostErr
+	}
+	return preferAuthors(v.validateWrite(ctx, w, result, planned), hostErr)
 }
 
 // dryRunWrite returns what the host would store, or nil if it fails.
@@ -147,19 +159,31 @@ func (v verdict) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*apps
 	next.ResourceVersion = "" // a change of the status must not hide the verdict
 	result, err := v.writeNative(ctx, next, Name)
 	if err != nil {
-		return nil, err
+		return nil, explainRepeat(err, requestStateFrom(ctx).mutation.Load())
 	}
 	return result, nil
 }
 
-// admitWrite passes the copy to the cluster's admission in the author's name. The old object is the source's last version, even if
-// the copy lags behind, or the DaemonSet that the request takes over.
-func (v verdict) admitWrite(ctx context.Context, w writeRequest, next *appsv1.DaemonSet, planned plan) error {
-	old := planned.native
-	if planned.owned || (old == nil && w.old.UID != "" && !w.adopting) {
-		old = v.asCopy(w.old, old)
+// validateWrite passes the author's request to the validating rules. result is that of the host's dry run, or nil.
+// An adoption or a restore must also pass as what it does in the cluster: the update of another DaemonSet, or a creation.
+func (v verdict) validateWrite(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan) error {
+	object := asRunning(w.GetObject().(*appsv1.DaemonSet), result)
+	var old *appsv1.DaemonSet
+	switch {
+	case planned.owned && result != nil:
+		old = v.storedAsRunning(w.old, planned.native)
+	case w.old.UID != "":
+		old = asNative(w.old)
 	}
-	return v.author.Write(ctx, w.Attributes, next, old)
+	if err := v.author.Validate(ctx, w.Attributes, object, old); err != nil {
+		return err
+	}
+	overwrites := planned.native != nil && !planned.owned
+	creates := planned.native == nil && w.adopting && old != nil
+	if overwrites || creates {
+		return v.author.Validate(ctx, w.Attributes, object, asNative(planned.native))
+	}
+	return nil
 }
 
 // nameTaken refuses a creation. A deployment tool would otherwise delete the native DaemonSet next, and stop all its pods.

@@ -42,7 +42,7 @@ func shared[T any](k *kinds, key any, lifetime time.Duration, lookup func() T) T
 	return result.(func() T)()
 }
 
-// find returns the resource of a kind. The result can be outdated, and no admission decision depends on it.
+// find returns the resource of a kind. The result can be as old as discoveryLifetime.
 func (k *kinds) find(kind *admissionregistrationv1.ParamKind) (_ metav1.APIResource, found bool) {
 	resources := shared(k, kind.APIVersion, discoveryLifetime, func() []metav1.APIResource {
 		if list, err := k.client.ServerResourcesForGroupVersion(kind.APIVersion); err == nil {
@@ -51,7 +51,8 @@ func (k *kinds) find(kind *admissionregistrationv1.ParamKind) (_ metav1.APIResou
 		return nil
 	})
 	for _, resource := range resources {
-		if resource.Kind == kind.Kind && !strings.Contains(resource.Name, "/") {
+		// The plugins also accept a kind in lower case.
+		if (kind.Kind == resource.Kind || kind.Kind == strings.ToLower(resource.Kind)) && !strings.Contains(resource.Name, "/") {
 			return resource, true
 		}
 	}

@@ -112,15 +112,20 @@ func (p parameters) Get(name string) (runtime.Object, error) {
 	return found[0], nil
 }
 
-// read names the resource in its error, which the plugins log. Their refusal adds the policy and the binding.
 func (p parameters) read() ([]runtime.Object, error) {
 	found, err := p.factory.watches.read(p.reference)
-	if err == nil {
-		return found, nil
+	if err != nil {
+		return nil, p.reference.explain(err)
 	}
+	return found, nil
+}
+
+// explain names the resource in the error of a read, which the plugins log. Their refusal adds the policy and the binding.
+func (r reference) explain(err error) error {
 	if refusal, ok := errors.AsType[*apierrors.StatusError](err); ok && apierrors.IsForbidden(refusal) {
 		err = fmt.Errorf("%w; the extension API server needs permission to get, list and watch them, "+
-			"and its doctor command shows how to grant that", refusal)
+			"and its doctor command shows how to grant that. With Pinnace's chart, add {apiGroup: %q, resource: %q, namespace: %q, name: %q} to policyParameters",
+			refusal, r.resource.Group, r.resource.Resource, r.namespace, r.name)
 	}
-	return nil, fmt.Errorf("reading the parameters of a policy from %s: %w", p.reference.resource.GroupResource(), err)
+	return fmt.Errorf("reading the parameters of a policy from %s: %w", r.resource.GroupResource(), err)
 }

@@ -27,11 +27,13 @@ func policies(ctx context.Context, insp *inspection) ([]Finding, error) {
 	// Check the policies that could be listed, even if others could not.
 	all, listErr := insp.parameterizedPolicies(ctx)
 	projects := len(insp.newestPod(ctx).listFlag("--daemonset-namespaces")) > 0
+	exempt := insp.newestPod(ctx).listFlag("--daemonset-exempt-webhooks")
 	var out []Finding
 	var readable []string
 	for _, p := range all {
 		matched := matching(requests, p.Spec.MatchConstraints)
-		if projects && p.appliesToAuthors() {
+		if projects && !slices.Contains(exempt, p.Name) {
+			p.optional = len(matched) == 0 && !p.mayDependOnUser()
 			matched = append(matched, matching(nativeDaemonSetRequests(), p.Spec.MatchConstraints)...)
 		}
 		if p.kind == mutatingPolicy { // the plugin ignores deletions
@@ -77,6 +79,7 @@ func (insp *inspection) checkPolicy(
 	}
 	var affected []admittedRequest
 	var missing missingPermissions
+	enforced := false
 	for _, b := range p.bindings {
 		matched := matching(requests, p.Spec.MatchConstraints, b.Spec.MatchResources)
 		if b.Spec.ParamRef == nil || len(matched) == 0 {
@@ -99,10 +102,11 @@ func (insp *inspection) checkPolicy(
 		if len(denied) > 0 {
 			affected = append(affected, usable...)
 			missing = append(missing, denied...)
+			enforced = enforced || b.enforces(p)
 		}
 	}
 	if len(missing) > 0 {
-		out = append(out, insp.unreadableParameters(p, affected, missing))
+		out = append(out, insp.unreadableParameters(p, affected, missing, enforced))
 	}
 	return out, reads, nil
 }
@@ -110,6 +114,9 @@ func (insp *inspection) checkPolicy(
 // failure returns the finding for a policy that cannot be evaluated. Its validationActions make no difference.
 func (p admissionPolicy) failure(requests []admittedRequest, reason string) Finding {
 	message := fmt.Sprintf("%s matches %s, but %s: ", p, describeRequests(requests), reason)
+	if p.optional {
+		return Finding{Status: Warning, Message: message + "only the cluster applies it, to the copies, which lack their sources' tracking keys"}
+	}
 	if p.Spec.FailurePolicy == admissionregistrationv1.Ignore {
 		return Finding{Status: Warning, Message: message + "the policy is silently not enforced for these resources"}
 	}

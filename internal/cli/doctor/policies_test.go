@@ -160,8 +160,12 @@ func TestPolicyFindings(t *testing.T) {
 			policy: capKind, bindings: []string{"paramRef: {name: a}"},
 			want: `ok Pinnace may read the parameters of ValidatingAdmissionPolicy "p"`,
 		},
-		"Ignore": {
-			policy: configMapKind + ", failurePolicy: Ignore", bindings: []string{limitsRef},
+		"Ignore, and the binding denies": {
+			policy: configMapKind + ", failurePolicy: Ignore", bindings: []string{limitsRef + ", validationActions: [Warn, Deny]"},
+			want: "problem " + denied + limits + refused + grant,
+		},
+		"Ignore, and the binding only warns": {
+			policy: configMapKind + ", failurePolicy: Ignore", bindings: []string{limitsRef + ", validationActions: [Warn]"},
 			want: "warning " + denied + limits + ": the policy is silently not enforced for these resources" + grant,
 		},
 		"only get is missing": {
@@ -239,6 +243,25 @@ func TestPolicyWithoutNamespaceForClusterScopedRequests(t *testing.T) {
 		`problem .* matches daemonsets\S+ and controllerrevisions\S+ but .* "limits" cluster-wide.*$`)
 	if got := findingsOf(cluster.report(t), "policies"); !want.MatchString(got) {
 		t.Errorf("got\n%s\nwant a match of\n%s", got, want)
+	}
+}
+
+func TestPolicyForNativeDaemonSets(t *testing.T) {
+	t.Parallel()
+	const onNative = `matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: [CREATE]}]}`
+	const aboutUser = `, failurePolicy: Ignore, variables: [{expression: request.userInfo}]`
+	for _, kind := range []string{"validating", "mutating"} {
+		for _, test := range []struct{ policy, exempt, want string }{
+			{"", "other", `^warning .* "p" matches daemonsets.apps, .*: only the cluster applies it`},
+			{aboutUser, "other", `^problem .* "p" matches daemonsets.apps, .*: the requests that it matches are refused`},
+			{aboutUser, "p", `^$`},
+		} {
+			cluster := policyCluster(t, kind, configMapKind+", "+onNative+test.policy, limitsRef+", validationActions: [Deny]")
+			cluster.objects[1] = serverPod(time.Hour, "--daemonset-namespaces=a", "--daemonset-exempt-webhooks="+test.exempt)
+			if got := findingsOf(cluster.report(t), "policies"); !regexp.MustCompile(test.want).MatchString(got) {
+				t.Errorf("%s, %+v: got %q", kind, test, got)
+			}
+		}
 	}
 }
 

@@ -31,29 +31,35 @@ type admissionPolicy struct {
 		MatchConditions  []admissionregistrationv1.MatchCondition
 		Variables        []admissionregistrationv1.Variable
 		Validations      []admissionregistrationv1.Validation
+		Mutations        []admissionregistrationv1.Mutation
 	}
 
 	kind     string
 	bindings []policyBinding
+	// optional is true if Pinnace leaves the policy to the cluster while it may not read the parameters.
+	optional bool
 }
 
 func (p admissionPolicy) String() string { return fmt.Sprintf("%s %q", p.kind, p.Name) }
 
-// appliesToAuthors reports whether Pinnace also evaluates the policy for native DaemonSets, in their authors' names.
-func (p admissionPolicy) appliesToAuthors() bool {
-	return p.kind == validatingPolicy && authoradmission.MayDependOnUser(admissionregistrationv1.ValidatingAdmissionPolicySpec{
-		MatchConditions: p.Spec.MatchConditions, Variables: p.Spec.Variables, Validations: p.Spec.Validations,
-	})
+func (p admissionPolicy) mayDependOnUser() bool {
+	return authoradmission.MayDependOnUser(p.Spec.MatchConditions, p.Spec.Variables, p.Spec.Validations, p.Spec.Mutations)
 }
 
 // policyBinding holds the fields that the bindings of validating and mutating policies share.
 type policyBinding struct {
 	metav1.ObjectMeta `json:"metadata"`
 	Spec              struct {
-		PolicyName     string
-		ParamRef       *admissionregistrationv1.ParamRef
-		MatchResources admissionregistrationv1.MatchResources
+		PolicyName        string
+		ParamRef          *admissionregistrationv1.ParamRef
+		MatchResources    admissionregistrationv1.MatchResources
+		ValidationActions []admissionregistrationv1.ValidationAction
 	}
+}
+
+// enforces is false for a binding that only warns or audits.
+func (b policyBinding) enforces(p admissionPolicy) bool {
+	return p.kind == mutatingPolicy || slices.Contains(b.Spec.ValidationActions, admissionregistrationv1.Deny)
 }
 
 // parameterizedPolicies returns the policies that have a paramKind and a binding, and that the server applies.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
 	"k8s.io/utils/ptr"
 
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 )
 
@@ -24,6 +25,8 @@ type admittedRequest struct {
 	subresource string
 	operation   admission.Operation
 	namespaced  bool
+	// pki is true for the group that has the revocations.
+	pki bool
 	// versions are all versions that serve the resource.
 	versions []string
 }
@@ -52,7 +55,7 @@ func (insp *inspection) admittedRequests(ctx context.Context) ([]admittedRequest
 				for _, operation := range operationsOf(endpoint) {
 					out = append(out, admittedRequest{
 						resource: g.servedAs.WithResource(r.Plural), subresource: endpoint.Name,
-						operation: operation, namespaced: r.Namespaced, versions: versions,
+						operation: operation, namespaced: r.Namespaced, versions: versions, pki: g.Name == pkiv1alpha1.GroupName,
 					})
 				}
 			}

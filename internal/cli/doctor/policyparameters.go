@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -87,8 +88,14 @@ func (insp *inspection) selectedNamespaces(ctx context.Context, selectors ...*me
 	return names, true
 }
 
-// unreadableParameters returns the finding for a policy whose parameters the server may not read.
-func (insp *inspection) unreadableParameters(p admissionPolicy, requests []admittedRequest, missing missingPermissions) Finding {
+// unreadableParameters returns the finding for a policy whose parameters the server may not read. enforced is true if an
+// affected binding denies or mutates.
+func (insp *inspection) unreadableParameters(p admissionPolicy, requests []admittedRequest, missing missingPermissions, enforced bool) Finding {
+	onlyGet := slices.Equal(missing.verbs(), []string{"get"})
+	outsidePKI := slices.ContainsFunc(requests, func(r admittedRequest) bool { return !r.pki })
+	if enforced && outsidePKI && !onlyGet {
+		p.Spec.FailurePolicy = admissionregistrationv1.Fail // a missing permission is no failure to ignore
+	}
 	var objects, entries, commands []string
 	for _, m := range missing {
 		objects = appendNew(objects, describeParameters(m))
@@ -98,7 +105,7 @@ func (insp *inspection) unreadableParameters(p admissionPolicy, requests []admit
 	reason := fmt.Sprintf("service account %s may not %s its parameters, %s",
 		insp.account, strings.Join(missing.verbs(), ", "), summarizeNames(objects))
 	finding := p.failure(requests, reason)
-	if slices.Equal(missing.verbs(), []string{"get"}) {
+	if onlyGet {
 		finding.Status = Warning
 		finding.Message += ", but only while a parameter does not exist"
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
-// authorWebhooks checks that Pinnace reaches the validating webhooks for native DaemonSets, which it calls in each author's name.
+// authorWebhooks checks that Pinnace reaches the webhooks for native DaemonSets, which it calls in each author's name.
 // Only its own request can show that, so this check sends a dry run to each enabled namespace.
 func authorWebhooks(ctx context.Context, insp *inspection) ([]Finding, error) {
 	resource, served := insp.renamedDaemonSets(ctx)
@@ -58,25 +58,32 @@ func authorWebhooks(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return out, nil
 }
 
-// nativeDaemonSetWebhooks returns the names of the validating webhooks that Pinnace calls for native DaemonSets.
+// nativeDaemonSetWebhooks returns the names of the webhooks that Pinnace calls for native DaemonSets.
 func (insp *inspection) nativeDaemonSetWebhooks(ctx context.Context) (names []string, _ error) {
-	var configurations admissionregistrationv1.ValidatingWebhookConfigurationList
-	if _, err := insp.read(ctx, "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", &configurations); err != nil {
-		return nil, err
-	}
 	exempt := insp.newestPod(ctx).listFlag("--daemonset-exempt-webhooks")
-	for _, configuration := range configurations.Items {
-		for _, webhook := range configuration.Webhooks {
-			var criteria admissionregistrationv1.MatchResources
-			for _, rule := range webhook.Rules {
-				criteria.ResourceRules = append(criteria.ResourceRules, admissionregistrationv1.NamedRuleWithOperations{RuleWithOperations: rule})
-			}
-			if len(webhook.Rules) > 0 && len(matching(nativeDaemonSetRequests(), criteria)) > 0 && !slices.Contains(exempt, webhook.Name) {
-				names = appendNew(names, webhook.Name)
+	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
+		// Both kinds have the fields that are read here.
+		var configurations admissionregistrationv1.ValidatingWebhookConfigurationList
+		if _, err := insp.read(ctx, "/apis/admissionregistration.k8s.io/v1/"+resource, &configurations); err != nil {
+			return nil, err
+		}
+		for _, configuration := range configurations.Items {
+			for _, webhook := range configuration.Webhooks {
+				if matchesNativeDaemonSets(webhook.Rules) && !slices.Contains(exempt, webhook.Name) {
+					names = appendNew(names, webhook.Name)
+				}
 			}
 		}
 	}
 	return names, nil
+}
+
+func matchesNativeDaemonSets(rules []admissionregistrationv1.RuleWithOperations) bool {
+	var criteria admissionregistrationv1.MatchResources
+	for _, rule := range rules {
+		criteria.ResourceRules = append(criteria.ResourceRules, admissionregistrationv1.NamedRuleWithOperations{RuleWithOperations: rule})
+	}
+	return len(rules) > 0 && len(matching(nativeDaemonSetRequests(), criteria)) > 0
 }
 
 const probeManifest = `{"apiVersion": %q, "kind": "DaemonSet", "metadata": {"generateName": "pinnace-doctor-"}, "spec": {

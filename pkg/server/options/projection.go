@@ -18,8 +18,8 @@ func (o *Options) addProjectionFlags(flags *pflag.FlagSet) {
 		"If true, native DaemonSets keep their source's labels app.kubernetes.io/instance and app.kubernetes.io/managed-by. "+
 			"Do not set this if a deployment tool prunes by those labels.")
 	flags.StringSliceVar(&o.DaemonSetExemptWebhooks, "daemonset-exempt-webhooks", o.DaemonSetExemptWebhooks,
-		"Comma-separated list of validating webhooks for native DaemonSets that Pinnace does not call in an author's name. "+
-			"The cluster still calls them, with Pinnace as the user. List only webhooks that ignore the user.")
+		"Comma-separated list of admission webhooks and policies for native DaemonSets that Pinnace does not apply to an author's request. "+
+			"The cluster still applies them, with Pinnace as the user. List only rules that ignore the user.")
 	flags.StringSliceVar(&o.DaemonSetNamespaces, "daemonset-namespaces", o.DaemonSetNamespaces,
 		"Comma-separated list of namespaces in which renamed DaemonSets run pods, through native DaemonSets of the same name. "+
 			"Requires --api-group-suffix and a RoleBinding in each namespace. In other namespaces, DaemonSets are only stored.")

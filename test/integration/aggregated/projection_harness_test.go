@@ -133,7 +133,13 @@ func (c *projectionCluster) followManual(t *testing.T, heading string, replaceme
 	if !found {
 		t.Fatalf("the manual has no commands under %q", heading)
 	}
-	cmd := exec.CommandContext(t.Context(), "sh", "-ec", strings.NewReplacer(replacements...).Replace(script))
+	c.shell(t, strings.NewReplacer(replacements...).Replace(script))
+}
+
+// shell runs a script in the repository's root, as an administrator.
+func (c *projectionCluster) shell(t *testing.T, script string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
 	cmd.Dir = "../../.."
 	cmd.Env = []string{"PATH=" + c.Assets + ":" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "KUBECONFIG=" + c.Kubeconfig()}
 	if out, err := cmd.CombinedOutput(); err != nil {

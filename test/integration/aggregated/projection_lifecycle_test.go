@@ -154,7 +154,7 @@ func testRollbackDuringRollout(t *testing.T, source daemonSetRef) {
 func testVaryingRefusal(t *testing.T, source daemonSetRef) {
 	attempts := make(chan time.Time, 1000)
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		if *request.DryRun {
+		if !isControllerWrite(request) {
 			return 0, nil
 		}
 		attempts <- time.Now()

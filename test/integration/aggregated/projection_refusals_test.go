@@ -157,7 +157,7 @@ func testDeletionDuringFirstCopy(t *testing.T, source daemonSetRef) {
 		switch {
 		case request.Operation == admissionv1.Delete && request.UserInfo.Username != "admin":
 			return 0, &metav1.Status{Message: "protected"}
-		case request.Operation == admissionv1.Create && !*request.DryRun:
+		case request.Operation == admissionv1.Create && isControllerWrite(request):
 			creating <- struct{}{}
 			return 2 * time.Second, nil
 		}
@@ -179,7 +179,7 @@ func testVerdictWhileCopyLags(t *testing.T, source daemonSetRef) {
 	source.start()
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
 		switch {
-		case request.Operation == admissionv1.Update && !*request.DryRun:
+		case request.Operation == admissionv1.Update && isControllerWrite(request):
 			return time.Second, nil
 		case request.Operation == admissionv1.Delete && strings.Contains(string(request.OldObject.Raw), `"protected":"true"`):
 			return 0, &metav1.Status{Message: "protected"}

@@ -127,9 +127,9 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 	c.serve(t, enableProjection, "--daemonset-recommended-labels", "--disable-admission-plugins="+strings.Join(admission.ClusterOrder(), ","))
 	notStarted := func(t *testing.T, source daemonSetRef) {
 		source.awaitProblem("NotAuthorized", "adopt=true")
-		source.expectError(c.admin, source.imageCall("agent:latest"), http.StatusUnprocessableEntity, "pin the image")
+		source.expectError(c.admin, source.imageCall("agent:2"), http.StatusForbidden, "it reports NotAuthorized")
 		// An unrelated write by a privileged user must not authorize the projection.
-		if warning := source.patch("{metadata: {labels: {a: b}}}").header.Get("Warning"); !strings.Contains(warning, "not projected") {
+		if warning := source.patch("{metadata: {annotations: {argocd.argoproj.io/tracking-id: a}}}").header.Get("Warning"); !strings.Contains(warning, "not projected") {
 			t.Errorf("warning = %q, want one that says the DaemonSet is not projected", warning)
 		}
 		source.resync()
@@ -166,16 +166,11 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 			source.native().expect("agent:1", 1)
 		},
 		"outdated": func(_ *testing.T, source daemonSetRef) {
-			// The source DaemonSet was restored from a backup. It must keep reporting SourceOutdated even after edits raise its
-			// generation above the one recorded on the native DaemonSet.
-			for limit := range 3 {
-				source.resync()
-				source.awaitProblem("SourceOutdated", "restore")
-				source.patch(fmt.Sprintf("{spec: {revisionHistoryLimit: %d}}", limit))
-			}
+			// The source DaemonSet was restored from a backup.
+			message := projectedCondition(source.awaitProblem("SourceOutdated", "restore")).Message
+			source.expectError(c.admin, source.imageCall("agent:3"), http.StatusForbidden, "it reports SourceOutdated")
 			source.native().expect("agent:2", 2)
-			source.setImage("agent:3")
-			source.patch(adoptPatch)
+			source.followAdvice(message, "agent:3")
 			source.awaitRollout()
 			source.native().expect("agent:3", 3)
 		},
@@ -193,6 +188,7 @@ func (c *projectionCluster) testRestored(t *testing.T, backup map[string]string)
 		},
 		"resurrected": func(_ *testing.T, source daemonSetRef) {
 			source.awaitProblem("CopyMissing", "")
+			source.expectError(c.admin, source.imageCall("agent:3"), http.StatusForbidden, "it reports CopyMissing")
 			source.native().expectAbsent()
 			source.patch(adoptPatch)
 			source.awaitRollout()

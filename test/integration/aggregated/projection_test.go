@@ -414,6 +414,7 @@ func testUnprojectedNamespaces(t *testing.T, source daemonSetRef) {
 
 	unbound := source.in("unbound")
 	unbound.expectError(source.cluster.admin, unbound.createCall(""), http.StatusForbidden, `"system:serviceaccount:pinnace-system:pinnace" cannot get`)
+	unbound.expectError(source.cluster.admin, unbound.createCall(""), http.StatusForbidden, `needs its RoleBinding "pinnace:daemonsets"`)
 	unbound.restore()
 	unbound.awaitProblem("CopyFailed", `"system:serviceaccount:pinnace-system:pinnace" cannot get`)
 	unbound.remove()

@@ -88,7 +88,7 @@ func testRejectedCopy(t *testing.T, source daemonSetRef) {
 
 	// The cluster can change its mind between the dry run and the write.
 	source.addWebhook(func(request *admissionv1.AdmissionRequest) (time.Duration, *metav1.Status) {
-		if *request.DryRun || !bytes.Contains(request.Object.Raw, []byte("agent:3")) {
+		if !isControllerWrite(request) || !bytes.Contains(request.Object.Raw, []byte("agent:3")) {
 			return 0, nil
 		}
 		return 0, &metav1.Status{Message: "not anymore"}

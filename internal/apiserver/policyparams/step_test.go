@@ -47,7 +47,7 @@ func TestListsStartTogether(t *testing.T) {
 		_, err := f.factory.ForResource(configMaps)
 		require.NoError(t, err)
 		initializer := Initializer{informers: f.factory, client: f.client, watches: f.factory.watches, plugins: []factory{f.factory}}
-		step := initializer.Prefetch().(admission.MutationInterface)
+		step := initializer.Step(nil).(admission.MutationInterface)
 		request := admission.NewAttributesRecord(limits("1"), nil, corev1.SchemeGroupVersion.WithKind("ConfigMap"), "team", "limits",
 			configMaps, "", admission.Create, nil, false, nil)
 		require.NoError(t, step.Admit(t.Context(), request, admission.NewObjectInterfacesFromScheme(scheme.Scheme)))
