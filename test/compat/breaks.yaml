@@ -6,13 +6,3 @@
 #
 # - breaks: ["pinnace backup --force", "go undefined: app.Run"]
 #   step: Pass `--yes` instead
-
-- breaks:
-  - 'go could not import github.com/pinnace-io/pinnace/pkg/apis/signers (invalid package name: "")'
-  - 'go could not import github.com/pinnace-io/pinnace/pkg/controllers/certificaterequests (invalid package name: "")'
-  - 'go could not import github.com/pinnace-io/pinnace/pkg/pki (invalid package name: "")'
-  - 'go could not import github.com/pinnace-io/pinnace/pkg/pki/signing (invalid package name: "")'
-  step: Sign with the server's [signers](reference/signers.md), or write a controller with the [client module](../client)
-- breaks:
-  - 'go could not import github.com/pinnace-io/pinnace/pkg/apis/coordination (invalid package name: "")'
-  step: Use the types in `k8s.io/api`

@@ -25,8 +25,7 @@ func installPreviousChart(sh *shell) {
 		git -C "$ROOT" archive --prefix=previous/ ` + previousRelease(sh) + ` artifacts | tar -xf -`)
 	sh.run(`kubectl create namespace demo`)
 	install := strings.Replace(sh.docs(helmPage, "Install", 1), chartPath, "previous/"+chartPath, 1)
-	// The manual of v0.9.0 sets priorityLevels.enabled, which that chart has off.
-	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo},priorityLevels.enabled=true'`)
+	sh.run(install + ` --set='image.tag=previous,daemonSetNamespaces={demo}'`)
 	sh.retry(`kubectl apply -f artifacts/examples/renamed-daemonset.yaml`)
 	sh.run(`kubectl wait` + sleeper + `--for=condition=Ready --timeout=2m`)
 	// A rollout replaces all members at once unless they have been ready for the minReadySeconds of the new StatefulSet.
@@ -44,7 +43,7 @@ func upgradeReusingValues(sh *shell) {
 	})
 	sh.run(`kubectl delete` + sleeper)
 	sh.expect(`kubectl get`+serverPods+`-o 'jsonpath={..spec.containers[0].image}'`, "pinnace:dev pinnace:dev")
-	wantNoPodSigner(sh)
+	sh.run(`kubectl get configmap pinnace-signers -n pinnace-system -o 'jsonpath={.data.*}' | grep pinnace.dev/pods`)
 	doctor(sh)
 	wantPriorityLevels(sh)
 }
@@ -114,7 +113,7 @@ func installPreviousRenamed(sh *shell) {
 }
 
 func upgradeRenamed(sh *shell) {
-	// The DaemonSet gains conditions that say that it is not projected.
+	// A new release may change the status.
 	const content = `-o 'jsonpath={.metadata.uid} {.metadata.generation} {.metadata.annotations} {.spec}'`
 	sh.preserves(secretChecksum("pinnace-serving")+`; kubectl get`+agent+content, func() {
 		rollOut(sh, `kubectl apply -k artifacts/overlays/renamed; kubectl rollout status statefulset/pinnace-etcd -n pinnace-system`)

@@ -19,7 +19,7 @@ import (
 
 // TestReleasedRecord checks that a DaemonSet signed by an earlier release still verifies, and that its copy is not rewritten.
 func TestReleasedRecord(t *testing.T) {
-	for release, format := range map[string]int{"09c84979": 2, "a73af047": 6, "1a6f7591": 7, "5f1a567a": 7, "00f58974": 8} {
+	for release, format := range map[string]int{"09c84979": 2, "a73af047": 6, "1a6f7591": 7, "5f1a567a": 7, "00f58974": 8, "84d8390f": 9} {
 		t.Run(release, func(t *testing.T) { testReleasedRecord(t, release, format) })
 	}
 }

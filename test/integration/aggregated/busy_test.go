@@ -75,10 +75,6 @@ func (c *busyCluster) wantServing(t *testing.T, daemonSet string) {
 }
 
 func (c *busyCluster) testInstall(t *testing.T) {
-	// The pods run the current binary, which needs a Secret that the released chart does not grant.
-	const in = "--namespace=" + releaseNamespace
-	c.objects.kubectl(t, "", "create", "role", "database", in, "--verb=get,create,patch", "--resource=secrets", "--resource-name=pinnace-database")
-	c.objects.kubectl(t, "", "create", "rolebinding", "database", in, "--role=database", "--serviceaccount="+releaseNamespace+":pinnace")
 	c.helm(t, "install", "pinnace", releasedChart, "--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=",
 		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s}")
 	c.awaitServing(t)
@@ -91,7 +87,6 @@ func (c *busyCluster) testUpgrade(t *testing.T) {
 	// Both charts have the same image here, so the flag is what replaces the pods.
 	c.upgrade(t, "--set=extraArgs={--shutdown-delay-duration=2s,"+documentedAuditFlag(t)+"}")
 	c.awaitReadyPods(t, 2)
-	c.objects.kubectl(t, "", "delete", "rolebinding/database", "--namespace="+releaseNamespace)
 	c.wantServing(t, "upgraded")
 	mustSend(t, c.config, creation(renamedCSRsPath, string(clientCSRs(t)("audited"))))
 	for resource, name := range map[string]string{"daemonsets": "upgraded", "certificatesigningrequests": "audited"} {

@@ -85,13 +85,13 @@ func TestOnlyNewInstallationsGetThePodSigner(t *testing.T) {
 		c.expectPodSigner(t, "new", upgrade+"--reset-values", false)
 		c.run(t, "helm uninstall pinnace -n=new")
 	})
-	t.Run("released", func(t *testing.T) {
-		c.expectPodSigner(t, "released", install+releasedChart, false)
-		c.expectPodSigner(t, "released", upgrade+"--reuse-values", false)
-		c.expectPodSigner(t, "released", upgrade+"--reset-then-reuse-values", false)
-		c.expectPodSigner(t, "released", upgrade+"--reuse-values "+withPodSigner, true)
-		c.expectPodSigner(t, "released", upgrade+"--reset-values", true)
-		c.run(t, "helm uninstall pinnace -n=released")
+	t.Run("from before the pod signer", func(t *testing.T) {
+		c.expectPodSigner(t, "older", install+olderChart, false)
+		c.expectPodSigner(t, "older", upgrade+"--reset-then-reuse-values", false)
+		c.expectPodSigner(t, "older", upgrade+"--reuse-values", false)
+		c.expectPodSigner(t, "older", upgrade+"--reuse-values "+withPodSigner, true)
+		c.expectPodSigner(t, "older", upgrade+"--reset-values", true)
+		c.run(t, "helm uninstall pinnace -n=older")
 	})
 	t.Run("without default signers", func(t *testing.T) {
 		c.expectPodSigner(t, "none", install+chart+" --set=defaultSigner=false", false)

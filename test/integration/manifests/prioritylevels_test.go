@@ -105,7 +105,7 @@ func TestPriorityLevels(t *testing.T) {
 		})
 	}
 	step("upgrade of a release that has them", func(t *testing.T) {
-		c.run(t, "helm install"+release+releasedChart+withProjection+",priorityLevels.enabled=true")
+		c.run(t, "helm install"+release+releasedChart+withProjection)
 		const uids = "kubectl get -o=jsonpath={..uid}" + levelKinds
 		before := c.run(t, uids)
 		c.run(t, install+" --reuse-values")

@@ -153,15 +153,19 @@ func TestReleases(t *testing.T) {
 		c.run(t, "helm rollback"+release+"--wait")
 		c.placed(t, "rollback", "pinnace", 1)
 	})
-	for name, earlier := range map[string]struct{ chart, keepValues string }{
-		"last":  {releasedChart, "--reuse-values"},
-		"older": {olderChart, "--reset-then-reuse-values"},
+	for name, earlier := range map[string]struct {
+		chart, keepValues string
+		hasPodSigner      bool
+	}{
+		"last":  {releasedChart, "--reuse-values", true},
+		"older": {olderChart, "--reset-then-reuse-values", false},
 	} {
 		for _, mode := range []string{"standalone", "renamed"} {
 			t.Run("from the "+name+" release in "+mode+" mode", func(t *testing.T) {
 				release := " pinnace -n=" + name + "-" + mode + " "
 				c.run(t, "helm install"+release+earlier.chart+" --create-namespace --set=mode="+mode)
-				c.expectPodSigner(t, name+"-"+mode, "upgrade pinnace "+chart+" "+earlier.keepValues+" --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c", false)
+				upgrade := "upgrade pinnace " + chart + " " + earlier.keepValues + " --set=commonLabels.team=a,podLabels.tier=b,etcd.podLabels.tier=c"
+				c.expectPodSigner(t, name+"-"+mode, upgrade, earlier.hasPodSigner && mode == "renamed")
 				c.run(t, "helm rollback"+release)
 				c.run(t, "helm uninstall"+release)
 			})

@@ -94,7 +94,8 @@ func TestReleasedClock(t *testing.T) {
 		if released.Lead.Round(time.Hour) != outage || released.Doubt == 0 {
 			t.Fatalf("the released record is %+v, want a lead of %s and a doubt", released, outage)
 		}
-		if dated := releasesWithDatabaseDate.includes(t, release); released.Created.IsZero() == dated {
+		dated := releasesWithDatabaseDate.includes(t, release) && !releasesWithDatabaseID.includes(t, release)
+		if released.Created.IsZero() == dated {
 			t.Fatalf("the released record is %+v, want a date of the database: %t", released, dated)
 		}
 

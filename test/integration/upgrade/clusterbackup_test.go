@@ -45,9 +45,7 @@ func TestReleasedClusterBackup(t *testing.T) {
 		_, err := database.Restore(ctx, bytes.NewReader(archive), backup.ClusterRestore{ID: release}, nil)
 		require.NoError(t, err)
 		require.NoError(t, database.FinishRestore(ctx, release))
-		var want map[string][]byte
-		require.NoError(t, json.Unmarshal(readFile(t, dir, "etcd.json"), &want))
-		if diff := cmp.Diff(want, clusterObjects(t, etcd)); diff != "" {
+		if diff := cmp.Diff(releasedEtcd(t, dir), clusterObjects(t, etcd)); diff != "" {
 			t.Errorf("stored objects (-released +restored):\n%s", diff)
 		}
 

@@ -42,6 +42,9 @@ const (
 	releasesWithMarkers
 	// releasesWithDatabaseDate also have the time at which the database was created. The release before them added no data.
 	releasesWithDatabaseDate = releasesWithMarkers + 2
+	// releasesWithDatabaseID have an ID in place of that date. They also have the ID of the host cluster, the lifetimes of pod
+	// certificates, and the denied pods.
+	releasesWithDatabaseID = releasesWithDatabaseDate + 1
 )
 
 func (s since) includes(t *testing.T, release string) bool {

@@ -19,6 +19,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -40,6 +42,7 @@ var resourcesWithoutFixture = []string{
 func TestFixtures(t *testing.T) {
 	if *recordWith != "" {
 		require.NoError(t, os.MkdirAll(filepath.Join("testdata", *recordRelease), 0o755))
+		*recordWith = asInProduction(t, *recordWith)
 		recordDataDir(t)
 		recordHostObjects(t)
 		recordEnrollment(t)
@@ -49,6 +52,7 @@ func TestFixtures(t *testing.T) {
 		recordReplacedCA(t)
 		recordClock(t)
 		recordLineage(t)
+		recordBinding(t)
 		recordTestCluster(t)
 	}
 	entries, err := os.ReadDir("testdata")
@@ -58,6 +62,16 @@ func TestFixtures(t *testing.T) {
 			t.Errorf("add %s to hack/releases.txt", entry.Name())
 		}
 	}
+}
+
+// asInProduction returns a program that runs the given one without envtest's settings, under which it would not bind its CA keys
+// to the database.
+func asInProduction(t *testing.T, program string) string {
+	t.Helper()
+	wrapper := filepath.Join(t.TempDir(), "pinnace")
+	script := fmt.Sprintf("#!/bin/sh\nunset %s\nexec %s \"$@\"\n", testsettings.SubprocessEnv, printable.ShellWord(program))
+	require.NoError(t, os.WriteFile(wrapper, []byte(script), 0o700))
+	return wrapper
 }
 
 // recorder runs a pinnace binary and kubectl in the directory of a fixture.
@@ -167,6 +181,7 @@ func recordDataDir(t *testing.T) {
 
 	etcd, replica := ts.StartEtcd(t), t.TempDir()
 	require.NoError(t, os.CopyFS(replica, os.DirFS(r.dir)))
+	r.run(t, "accept-loss", "--database", "--data-dir="+filepath.Join(replica, "data")) // the external etcd is empty
 	require.NoError(t, startStandalone(t, replica, *recordWith, "--etcd-servers="+etcd.Endpoints()[0]).Stop(t.Context()))
 	response, err := etcd.Get(t.Context(), "/registry/keyrings.pinnace.dev/", clientv3.WithPrefix())
 	require.NoError(t, err)
@@ -178,8 +193,8 @@ func recordDataDir(t *testing.T) {
 	pack(t, dataDirFixture(*recordRelease), r.dir)
 }
 
-// recordHostObjects archives the Secrets that the released binary creates in aggregated mode, a projected DaemonSet, and
-// a backup of that installation.
+// recordHostObjects archives the Secrets and the ConfigMap that the released binary creates in aggregated mode, a projected
+// DaemonSet, and a backup of that installation.
 func recordHostObjects(t *testing.T) {
 	t.Helper()
 	cluster := &kube.Cluster{Dir: t.TempDir()}
@@ -189,8 +204,7 @@ func recordHostObjects(t *testing.T) {
 	require.NoError(t, err)
 	r := newRecorder(t, *recordWith)
 	signers := filepath.Join(r.dir, "signers.yaml")
-	require.NoError(t, os.WriteFile(signers, []byte(`{apiVersion: pinnace.dev/v1alpha1, kind: SignersConfiguration,
-  authorities: [{name: web}], signers: [{signerName: example.com/web, authority: web}]}`), 0o600))
+	require.NoError(t, os.WriteFile(signers, []byte(hostSigners), 0o600))
 	env := &envtest.Environment{Program: *recordWith, Cluster: admin, Args: []string{
 		"--service=fixture/api", "--serving-secret=serving", "--signers-config=" + signers, "--daemonset-namespaces=fixture",
 		"--etcd-servers=" + cluster.EtcdEndpoint(),
@@ -200,6 +214,7 @@ func recordHostObjects(t *testing.T) {
 	defer func() { require.NoError(t, env.Stop(context.WithoutCancel(t.Context()))) }()
 	r.kubeconfig = env.KubeconfigPath
 	r.rotate(t)
+	r.signForPods(t, kubernetes.NewForConfigOrDie(admin))
 
 	source := filepath.Join(t.TempDir(), "source.yaml")
 	require.NoError(t, os.WriteFile(source, []byte(`apiVersion: apps.pinnace.dev/v1
@@ -213,6 +228,8 @@ spec:
 	for file, object := range map[string]string{
 		"secret.json": "secret/serving", "ca-secret.json": "secret/api-ca-web", "projection-secret.json": "secret/pinnace-projection",
 		"source.json": "daemonsets.apps.pinnace.dev/agent", "copy.json": "daemonsets.apps/agent", "namespace.json": "namespace/fixture",
+		"database-secret.json": "secret/api-database", "kube-system.json": "namespace/kube-system",
+		"pods-secret.json": "secret/api-ca-pods", "denied-pods.json": "configmap/api-denied-pods",
 	} {
 		r.write(t, file, json.RawMessage(r.kubectl(t, "get", "--namespace=fixture", "--output=json", "--show-managed-fields", object)))
 	}
