@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"reflect"
 	"runtime/debug"
-	"slices"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/storage/cacher"
 	"k8s.io/apiserver/pkg/storage/cacher/store"
 	"k8s.io/klog/v2"
@@ -23,9 +23,17 @@ const minCapacity = 100
 
 const apiserverModule = "k8s.io/apiserver"
 
-// testedVersions returns the versions of k8s.io/apiserver on which TestTrimHistory has passed. In another one, a field
-// could keep its name and type but change its meaning, and writing it could make watches miss events.
-func testedVersions() []string { return []string{"v0.37.2", "v0.37.3"} }
+// testedMinor is the release of k8s.io/apiserver on which TestTrimHistory has passed. In another one, a field could keep its name
+// and type but change its meaning, and writing it could make watches miss events. Patch releases only fix bugs, and users must be
+// able to take them without losing the memory limit.
+const testedMinor = "v0.37"
+
+// isTested reports whether a version is testedMinor or one of its patch releases. Its prereleases are not.
+func isTested(moduleVersion string) bool {
+	first := version.MustParseSemantic(testedMinor + ".0")
+	v, err := version.ParseSemantic(moduleVersion)
+	return err == nil && v.AtLeast(first) && v.Major() == first.Major() && v.Minor() == first.Minor()
+}
 
 // untestedVersion describes the version of k8s.io/apiserver in a build, or returns "" if it is a tested one. A custom
 // server can select another. A build that lists no modules, such as a test binary, counts as tested.
@@ -35,7 +43,7 @@ func untestedVersion(modules []*debug.Module) string {
 			continue
 		}
 		used := cmp.Or(module.Replace, module)
-		if used.Path != apiserverModule || !slices.Contains(testedVersions(), used.Version) {
+		if used.Path != apiserverModule || !isTested(used.Version) {
 			return used.Path + " " + used.Version
 		}
 	}
@@ -51,7 +59,7 @@ func mayTrimHistory() bool {
 	untested := untestedVersion(build.Deps)
 	if untested != "" {
 		klog.Background().Error(nil, "This version of k8s.io/apiserver is untested, so the memory limit will not drop past "+
-			"watch events, and limits that a large object lowered will stay low until a restart", "module", untested, "tested", testedVersions())
+			"watch events, and limits that a large object lowered will stay low until a restart", "module", untested, "tested", testedMinor)
 	}
 	return untested == ""
 }
@@ -101,7 +109,7 @@ func field(pointer reflect.Value, name string) reflect.Value {
 	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
 }
 
-func eventSizeAndVersion(event reflect.Value) (size int64, version uint64) {
+func eventSizeAndVersion(event reflect.Value) (size int64, resourceVersion uint64) {
 	return objectBytes + memory.ReferencedSize(field(event, "Object")) + memory.ReferencedSize(field(event, "PrevObject")), field(event, "ResourceVersion").Uint()
 }
 
@@ -116,12 +124,12 @@ func (h *history) trim(maxBytes int64) {
 	h.endAtLastTrim = *h.end
 	first, oldest := *h.end, uint64(0)
 	for ; first > *h.start; first-- {
-		size, version := eventSizeAndVersion(h.events.Index((first - 1) % *h.capacity))
+		size, resourceVersion := eventSizeAndVersion(h.events.Index((first - 1) % *h.capacity))
 		maxBytes -= size
 		if maxBytes < 0 && first < *h.end {
 			break
 		}
-		oldest = version
+		oldest = resourceVersion
 	}
 	if first == *h.start {
 		return

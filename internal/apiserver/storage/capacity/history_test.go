@@ -6,7 +6,6 @@ package capacity
 import (
 	"os/exec"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"testing"
 
@@ -18,14 +17,15 @@ func TestRequiredVersionIsTested(t *testing.T) {
 	const format = "{{(or .Replace .).Version}}"
 	output, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", format, apiserverModule).Output()
 	require.NoError(t, err)
-	if version := strings.TrimSpace(string(output)); !slices.Contains(testedVersions(), version) {
-		t.Errorf("check that history.go fits the watch cache of %s, and add that version to testedVersions", version)
+	required := &debug.Module{Path: apiserverModule, Version: strings.TrimSpace(string(output))}
+	if untested := untestedVersion([]*debug.Module{required}); untested != "" {
+		t.Errorf("check that history.go fits the watch cache of %s, and update testedMinor", untested)
 	}
 }
 
 func TestUntestedVersion(t *testing.T) {
 	t.Parallel()
-	tested := testedVersions()[0]
+	const tested = "v0.37.2"
 	replaced := func(version, path, by string) debug.Module {
 		return debug.Module{Path: apiserverModule, Version: version, Replace: &debug.Module{Path: path, Version: by}}
 	}
@@ -34,6 +34,14 @@ func TestUntestedVersion(t *testing.T) {
 		want   string
 	}{
 		"tested":             {debug.Module{Path: apiserverModule, Version: tested}, ""},
+		"first release":      {debug.Module{Path: apiserverModule, Version: "v0.37.0"}, ""},
+		"patch release":      {debug.Module{Path: apiserverModule, Version: "v0.37.4"}, ""},
+		"future patch":       {debug.Module{Path: apiserverModule, Version: "v0.37.12"}, ""},
+		"after a patch":      {debug.Module{Path: apiserverModule, Version: "v0.37.5-0.20270101000000-0123456789ab"}, ""},
+		"replaced by patch":  {replaced(tested, apiserverModule, "v0.37.9"), ""},
+		"prerelease":         {debug.Module{Path: apiserverModule, Version: "v0.37.0-alpha.1"}, "k8s.io/apiserver v0.37.0-alpha.1"},
+		"next minor":         {debug.Module{Path: apiserverModule, Version: "v0.38.0"}, "k8s.io/apiserver v0.38.0"},
+		"same prefix":        {debug.Module{Path: apiserverModule, Version: "v0.370.0"}, "k8s.io/apiserver v0.370.0"},
 		"not listed":         {debug.Module{Path: "k8s.io/api", Version: "v0.99.0"}, ""},
 		"newer":              {debug.Module{Path: apiserverModule, Version: "v0.99.0"}, "k8s.io/apiserver v0.99.0"},
 		"replaced by tested": {replaced("v0.0.0", apiserverModule, tested), ""},
