@@ -1,7 +1,7 @@
-// The versions are those of controller-runtime v0.23.0. Raising one would raise it in the projects that import this module.
+// The libraries' versions are those of controller-runtime v0.23.0. Raising one would raise it in the projects that import this module.
 module github.com/pinnace-io/pinnace/client
 
-go 1.25.0
+go 1.27.0
 
 require (
 	k8s.io/api v0.35.0

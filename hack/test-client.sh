@@ -2,8 +2,8 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Tests the client module with its oldest client-go, checks that it raises no version in its users'
-# projects, and runs the code of docs/tutorials/controller.md. Requires bin/pinnace.
+# Tests the client module with its oldest client-go, checks that it raises no library's version in its
+# users' projects, and runs the code of docs/tutorials/controller.md. Requires bin/pinnace.
 #
 # Usage: hack/test-client.sh [all]    "all" adds the other supported versions of client-go, each of which must be compiled.
 
@@ -23,18 +23,18 @@ tutorial_block() {
 raises_nothing() (
   mkdir "$work/$1" && cd "$work/$1"
   go mod init example.com/project 2>/dev/null
-  go mod edit -go=1.25.0 -require="sigs.k8s.io/controller-runtime@$1"
+  go mod edit -require="sigs.k8s.io/controller-runtime@$1"
   printf 'package project\nimport _ "sigs.k8s.io/controller-runtime"\n' >project.go
   go mod tidy
-  go list -m go all >before
+  go list -m all >before
   go mod edit -require=$module@v0.0.0 -replace="$module=$checkout/client"
   printf 'import _ "%s"\n' $module/{clientset/fake,informers} >>project.go
   go mod tidy
-  go list -m go all >after
+  go list -m all >after
   if grep -Fxv -f after before; then
     stale "The client raises these versions beside controller-runtime $1." 'lower them in client/go.mod'
   fi
-  echo "the client raises no version beside controller-runtime $1"
+  echo "the client raises no library's version beside controller-runtime $1"
 )
 
 # test_with VERSION runs the client's tests with that version of the Kubernetes libraries.

@@ -18,7 +18,6 @@ func TestGoVersionIsTheSameEverywhere(t *testing.T) {
 	t.Parallel()
 	texts := readFiles(t, `^go\.mod$|^Dockerfile|\.(md|sh)$`)
 	delete(texts, "CHANGELOG.md")
-	delete(texts, "client/go.mod") // hack/test-client.sh checks that it raises no version in its users' projects
 	maps.Copy(texts, readWorkflows(t))
 	want := regexp.MustCompile(`(?m)^go (1\.\d+)`).FindStringSubmatch(texts["go.mod"])[1]
 
