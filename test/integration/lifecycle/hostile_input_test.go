@@ -106,7 +106,7 @@ func (ms *monitoredServer) checkRequests(t *testing.T, requests map[string]hosti
 	}
 }
 
-// The expected status codes come from kube-apiserver 1.37.3. To check them again, set PINNACE_TEST_KUBECONFIG to its kubeconfig.
+// The expected status codes come from kube-apiserver 1.37.4. To check them again, set PINNACE_TEST_KUBECONFIG to its kubeconfig.
 func TestHostileInput(t *testing.T) {
 	t.Parallel()
 	require.FullRun(t)
