@@ -218,6 +218,10 @@ test-failures: build kube-binaries ## Fail each replica, etcd member and kube-ap
 	PATH=$(CURDIR)/bin/.ci-tools/bin:$$PATH PINNACE_TEST_BINARY=$(CURDIR)/bin/pinnace \
 	  go test -vet=off -count=1 -v -timeout=45m ./test/integration/aggregated -run=^TestSingleFailures -all-failures $(TEST_FLAGS)
 
+.PHONY: test-newer-host
+test-newer-host: build kube-binaries ## Run the chart, certificates and projection behind the next Kubernetes release (needs Helm)
+	PATH=$(CURDIR)/bin/.ci-tools/bin:$$PATH PINNACE_TEST_BINARY=$(CURDIR)/bin/pinnace hack/test-newer-host.sh $(TEST_FLAGS)
+
 .PHONY: robustness robustness-short
 robustness: build kube-binaries ## Check consistency and trust under crashes, pauses and partitions (TEST_FLAGS='-seed=2 -rounds=5')
 	go -C test/robustness test -vet=off ./history
