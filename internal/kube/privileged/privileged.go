@@ -55,18 +55,3 @@ func isRefusal(err *field.Error) bool {
 	aboutHostProcess := err.Detail == "hostProcess containers are "+detail
 	return err.Type == field.ErrorTypeForbidden && (aboutPrivileged || aboutHostProcess)
 }
-
-// ForUpdate returns the context in which to validate the update of a DaemonSet.
-//
-// After projection is disabled, the spec of a former source stays valid. Otherwise nobody could remove its finalizers.
-func ForUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) context.Context {
-	if keepsProjectedSpec(ds, old) {
-		return Allow(ctx)
-	}
-	return ctx
-}
-
-func keepsProjectedSpec(ds, old *appsv1.DaemonSet) bool {
-	return ds.Generation == old.Generation &&
-		slices.ContainsFunc(old.Status.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == ConditionProjected })
-}

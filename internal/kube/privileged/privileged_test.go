@@ -32,42 +32,22 @@ spec:
       containers: [{name: agent, image: agent, securityContext: {privileged: true}}]
 `), ds))
 	apps.SetObjectDefaults_DaemonSet(ds)
-	stored := func(generation int64, condition appsv1.DaemonSetConditionType) *appsv1.DaemonSet {
-		old := ds.DeepCopy()
-		old.Generation = generation
-		old.Status.Conditions = []appsv1.DaemonSetCondition{{Type: condition}}
-		return old
-	}
 	const pod = "spec.template.spec"
 	unrelated := []string{pod + ".activeDeadlineSeconds"}
 	all := []string{
 		pod + ".containers[0].securityContext.privileged", pod + ".initContainers[0].securityContext.privileged", pod, unrelated[0],
 	}
-	for name, test := range map[string]struct {
-		enabled bool
-		old     *appsv1.DaemonSet
-		want    []string
-	}{
-		"only stored":                 {false, nil, all},
-		"only stored, same spec":      {false, stored(2, "Other"), all},
-		"projected":                   {true, nil, unrelated},
-		"projected, new spec":         {true, stored(1, privileged.ConditionProjected), unrelated},
-		"projected before, same spec": {false, stored(2, privileged.ConditionProjected), unrelated},
-		"projected before, new spec":  {false, stored(1, privileged.ConditionProjected), all},
-	} {
+	for allowed, want := range map[bool][]string{false: all, true: unrelated} {
 		ctx := t.Context()
-		if test.enabled {
+		if allowed {
 			ctx = privileged.Allow(ctx)
-		}
-		if test.old != nil {
-			ctx = privileged.ForUpdate(ctx, ds, test.old)
 		}
 		var got []string
 		for _, err := range apps.ValidateDaemonSet(ctx, ds) {
 			got = append(got, err.Field)
 		}
-		if diff := cmp.Diff(test.want, got); diff != "" {
-			t.Errorf("%s: fields with errors (-want +got):\n%s", name, diff)
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("allowed=%t: fields with errors (-want +got):\n%s", allowed, diff)
 		}
 	}
 }

@@ -43,8 +43,15 @@ type CreationFilter struct {
 	Applied bool
 }
 
-// HostGates marks the write of a DaemonSet that runs in another cluster, whose feature gates decide which fields it has.
+// HostGates marks the write of a DaemonSet that runs in another cluster. That cluster alone judges the pod template, because its
+// version, feature gates and Pod Security configuration can differ from this server's.
 type HostGates struct{}
+
+// HasHostGates reports whether ctx has that mark.
+func HasHostGates(ctx context.Context) bool {
+	_, found := From[HostGates](ctx)
+	return found
+}
 
 // Value is one of the values that this package defines.
 type Value interface {

@@ -24,6 +24,8 @@ import (
 	"k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/metrics"
 	"k8s.io/pod-security-admission/policy"
+
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // PluginName is the plugin's name in flags.
@@ -109,6 +111,9 @@ func (p *Plugin) ValidateInitialization() error {
 
 // Validate implements admission.ValidationInterface. It ignores the API group, which may be renamed.
 func (p *Plugin) Validate(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
+	if requestctx.HasHostGates(ctx) {
+		return nil
+	}
 	adapted := attributes{Attributes: a}
 	switch resource := a.GetResource().GroupResource(); {
 	case resource.Resource == "namespaces", resource.Resource == "daemonsets":

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/pinnace-io/pinnace/internal/kube/builtin"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
@@ -45,5 +46,8 @@ func validateDaemonSetDeclaratively(ctx context.Context, op operation.Operation,
 	oldTemplate := safe.Field(old, func(ds *appsv1.DaemonSet) *corev1.PodTemplateSpec { return &ds.Spec.Template })
 
 	errs := metav1validation.Validate_ObjectMeta(ctx, op, field.NewPath("metadata"), &ds.ObjectMeta, oldMeta)
+	if requestctx.HasHostGates(ctx) {
+		return errs
+	}
 	return append(errs, podtemplate.ValidateDeclaratively(ctx, op, field.NewPath("spec", "template"), &ds.Spec.Template, oldTemplate)...)
 }

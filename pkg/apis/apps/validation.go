@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/kube/builtin"
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 )
 
@@ -75,7 +76,10 @@ func validateDaemonSetSpec(ctx context.Context, ds *appsv1.DaemonSet, template *
 	templatePath := path.Child("template")
 
 	errs := validateDaemonSetSelector(spec, path, options)
-	errs = append(errs, template.Validate(ctx, templatePath, options)...)
+	// No options could stand in for the host's gates: some rules have none, and the host does not validate a field that it drops.
+	if !requestctx.HasHostGates(ctx) {
+		errs = append(errs, template.Validate(ctx, templatePath, options)...)
+	}
 	// Pod template validation accepts every known policy, but a DaemonSet supports only Always.
 	if policy := spec.Template.Spec.RestartPolicy; policy != corev1.RestartPolicyAlways {
 		errs = append(errs, field.NotSupported(templatePath.Child("spec", "restartPolicy"), policy, []corev1.RestartPolicy{corev1.RestartPolicyAlways}))

@@ -5,6 +5,7 @@ package daemonset
 
 import (
 	"context"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -41,7 +42,7 @@ func (Strategy) PrepareForCreate(ctx context.Context, ds *appsv1.DaemonSet) {
 // dropDisabledFields keeps the disabled fields that the old template uses, or all of them if another cluster's gates apply.
 func dropDisabledFields(ctx context.Context, ds *appsv1.DaemonSet, old *podtemplate.Template) {
 	template := podtemplate.Of(&ds.Spec.Template)
-	if _, hostDecides := requestctx.From[requestctx.HostGates](ctx); hostDecides {
+	if requestctx.HasHostGates(ctx) {
 		old = template
 	}
 	template.DropDisabledFields(old)
@@ -54,6 +55,9 @@ func (Strategy) Validate(ctx context.Context, ds *appsv1.DaemonSet) field.ErrorL
 
 // WarningsOnCreate returns warnings about the pod template.
 func (Strategy) WarningsOnCreate(ctx context.Context, ds *appsv1.DaemonSet) []string {
+	if requestctx.HasHostGates(ctx) {
+		return nil
+	}
 	return podtemplate.Of(&ds.Spec.Template).Warnings(ctx, field.NewPath("spec", "template"), nil)
 }
 
@@ -102,12 +106,18 @@ func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 
 // ValidateUpdate validates an update of a DaemonSet.
 func (Strategy) ValidateUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
-	return apps.ValidateDaemonSetUpdate(privileged.ForUpdate(ctx, ds, old), ds, old)
+	// After projection is disabled, the spec that the host accepted stays valid. Otherwise nobody could remove the finalizers.
+	if ds.Generation == old.Generation && slices.ContainsFunc(old.Status.Conditions, isProjected) {
+		ctx = requestctx.With(ctx, requestctx.HostGates{})
+	}
+	return apps.ValidateDaemonSetUpdate(ctx, ds, old)
 }
+
+func isProjected(c appsv1.DaemonSetCondition) bool { return c.Type == privileged.ConditionProjected }
 
 // WarningsOnUpdate returns warnings about the pod template if it changed.
 func (Strategy) WarningsOnUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) []string {
-	if apps.TemplateGeneration(ds) == apps.TemplateGeneration(old) {
+	if requestctx.HasHostGates(ctx) || apps.TemplateGeneration(ds) == apps.TemplateGeneration(old) {
 		return nil
 	}
 	return podtemplate.Of(&ds.Spec.Template).Warnings(ctx, field.NewPath("spec", "template"), podtemplate.Of(&old.Spec.Template))
