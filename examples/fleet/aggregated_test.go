@@ -77,6 +77,17 @@ func TestAggregatedMode(t *testing.T) {
 			return err != nil && strings.Contains(err.Error(), "Madrid has no port")
 		})
 	})
+	t.Run("quota", func(t *testing.T) {
+		const count = "count/ships.fleet.example.com"
+		kubectl(t, "", "create", "quota", "ships", "--hard="+count+"=1")
+		// This cluster has no controller that would count.
+		kubectl(t, "", "patch", "quota/ships", "--subresource=status", `--patch={"status":{"hard":{"`+count+`":"1"},"used":{"`+count+`":"1"}}}`)
+		defer kubectl(t, "", "delete", "quota/ships")
+		pollUntil(t, "the quota rejects a Ship", func() bool {
+			_, err := s.ships("v1").Create(t.Context(), untypedShip("v1", "second", "Oslo"), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+			return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota")
+		})
+	})
 	t.Run("the caBundle of a second version is restored", func(t *testing.T) {
 		const name = "apiservice/v1alpha1.fleet.example.com"
 		kubectl(t, "", "patch", name, "--type=merge", `--patch={"spec":{"caBundle":null}}`)

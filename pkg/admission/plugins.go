@@ -11,6 +11,7 @@ import (
 	mutatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/mutating"
 	validatingwebhook "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
 
+	"github.com/pinnace-io/pinnace/internal/kube/hostquota"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificateapproval"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesigning"
 	"github.com/pinnace-io/pinnace/pkg/admission/certificatesubjectrestriction"
@@ -33,20 +34,22 @@ func Plugins() *admission.Plugins {
 	return plugins
 }
 
-// ClusterPlugins returns the admission plugins of aggregated mode. It adds the webhook and policy plugins to those of standalone
-// mode. The added plugins read their configuration from the host cluster.
+// ClusterPlugins returns the admission plugins of aggregated mode. It adds the webhook, policy and quota plugins to those of
+// standalone mode. The added plugins read their configuration from the host cluster.
 func ClusterPlugins() *admission.Plugins {
 	plugins := Plugins()
 	mutatingpolicy.Register(plugins)
 	mutatingwebhook.Register(plugins)
 	validatingpolicy.Register(plugins)
 	validatingwebhook.Register(plugins)
+	hostquota.Register(plugins)
 	return plugins
 }
 
 // ClusterOrder returns the names of the plugins in ClusterPlugins, in the order in which they run.
 func ClusterOrder() []string {
-	return append(Order(), mutatingpolicy.PluginName, mutatingwebhook.PluginName, validatingpolicy.PluginName, validatingwebhook.PluginName)
+	return append(Order(),
+		mutatingpolicy.PluginName, mutatingwebhook.PluginName, validatingpolicy.PluginName, validatingwebhook.PluginName, hostquota.PluginName)
 }
 
 // Order returns the names of the standalone plugins in the order in which kube-apiserver runs them (see

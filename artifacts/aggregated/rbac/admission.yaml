@@ -26,6 +26,13 @@ rules:
   - validatingadmissionpolicybindings
   - validatingwebhookconfigurations
   verbs: [list, watch]
+# Admission checks a creation against the quotas of its namespace, and adds it to their usage.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list, watch]
+- apiGroups: [""]
+  resources: [resourcequotas/status]
+  verbs: [update]
 # API Priority and Fairness configuration.
 - apiGroups: [flowcontrol.apiserver.k8s.io]
   resources: [flowschemas, prioritylevelconfigurations]

@@ -124,7 +124,7 @@ func lines(of ...string) string { return `^` + strings.Join(of, `\n`) + `\n$` }
 
 func (tc *testCluster) testNone(t *testing.T) {
 	tc.expect(t, target{}, lines(
-		`ok       cluster       kube-apiserver v1\.37\.3 is reachable`,
+		`ok       cluster       kube-apiserver v1\.37\.\d+ is reachable`,
 		`ok       host          kube-apiserver is ready`,
 		`problem  registration  there is no APIService v1\.certificates\.k8s\.io, so no request reaches Pinnace → apply it .*`,
 		`ok       front-proxy   Pinnace trusts front-proxy-client as the front proxy`,
@@ -165,7 +165,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 	tc.start(t)
 	healthy := func(permissions ...string) string {
 		return lines(append(append([]string{
-			`ok       cluster       kube-apiserver v1\.37\.3 is reachable`,
+			`ok       cluster       kube-apiserver v1\.37\.\d+ is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`ok       registration  Service pinnace-system/pinnace is registered for v1\.apps\.pinnace\.dev, v1\.certificates\.pinnace\.dev and v1alpha1\.pki\.pinnace\.dev`,
 			`ok       availability  kube-apiserver reaches Pinnace`,
@@ -191,11 +191,13 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 		`problem  permissions   .* may not get namespaces: .* → .*`,
 		`warning  permissions   .* may not list, watch flowschemas and prioritylevelconfigurations: it uses only the built-in .* → .*`,
 		`warning  permissions   .* may not patch flowschemas/status: .* → .*`,
+		`problem  permissions   .* may not list, watch resourcequotas: it cannot read quotas, .* → .*`,
+		`problem  permissions   .* may not update resourcequotas/status: it cannot charge quotas, .* → .*`,
 		`problem  permissions   .* may not get, create, update, patch secrets/pinnace-serving: .*, and does not start → .*`,
 		`problem  permissions   .* may not get, patch apiservices/v1\.apps\.pinnace\.dev, apiservices/v1\.certificates\.pinnace\.dev and apiservices/v1alpha1\.pki\.pinnace\.dev: .* → .*`,
 		`warning  flow-control  .* has no priority level of its own for subjectaccessreviews, .* → .*`,
 	))
-	if report.Problems != 6 || report.Warnings != 3 || report.Skipped != 0 {
+	if report.Problems != 8 || report.Warnings != 3 || report.Skipped != 0 {
 		t.Errorf("the report counts %d problems, %d warnings, %d skipped", report.Problems, report.Warnings, report.Skipped)
 	}
 	tc.applyRemedies(t, report)
@@ -223,7 +225,7 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 		unprivileged, err := tc.cluster.User("stranger")
 		require.NoError(t, err)
 		tc.expect(t, target{as: unprivileged}, lines(
-			`ok       cluster       kube-apiserver v1\.37\.3 is reachable`,
+			`ok       cluster       kube-apiserver v1\.37\.\d+ is reachable`,
 			`ok       host          kube-apiserver is ready`,
 			`skipped  takeover      you cannot list resource "apiservices" .*`,
 			`skipped  registration  you cannot list resource "apiservices" in API group "apiregistration\.k8s\.io" at the cluster scope`,

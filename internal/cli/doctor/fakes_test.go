@@ -286,7 +286,12 @@ func TestExamine(t *testing.T) {
 
 		"custom service account": {
 			cluster: newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, nil, service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), serverPod(0)),
-			want:    []string{`ok       permissions   service account pinnace-system:custom has the 33 permissions that Pinnace needs\n`},
+			want:    []string{`ok       permissions   service account pinnace-system:custom has the 36 permissions that Pinnace needs\n`},
+		},
+		"a server without the quota plugin needs no quota permissions": {
+			cluster: newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, nil, service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}),
+				serverPod(0, "--disable-admission-plugins=PodSecurity,ResourceQuota")),
+			want: []string{`ok       permissions   service account pinnace-system:custom has the 33 permissions that Pinnace needs\n`},
 		},
 		"no permission to create the missing Secret": {
 			cluster: func() *fakeCluster {
@@ -311,7 +316,7 @@ func TestExamine(t *testing.T) {
 				out.forbidden = "secrets"
 				return out
 			}(),
-			want: []string{`ok       permissions   service account pinnace-system:custom has the 25 permissions that Pinnace needs\n`},
+			want: []string{`ok       permissions   service account pinnace-system:custom has the 28 permissions that Pinnace needs\n`},
 		},
 
 		"takeover of apps removes required kinds": {

@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/pinnace-io/pinnace/internal/kube/hostquota"
 )
 
 // requirement is a set of permissions that one feature of Pinnace needs.
@@ -99,6 +101,23 @@ func baseRequirements(account string) []requirement {
 	}
 }
 
+// quotaRequirements returns the permissions of the ResourceQuota plugin, unless the pod disables it.
+func quotaRequirements(account string, pod serverPod) []requirement {
+	if slices.Contains(pod.listFlag("--disable-admission-plugins"), hostquota.PluginName) {
+		return nil
+	}
+	return []requirement{
+		requirement{
+			needs:  []permission{{resource: "resourcequotas", verbs: []string{"list", "watch"}}},
+			impact: "it cannot read quotas, and refuses to create objects in any namespace",
+		}.grantedBy(account, baseManifests),
+		requirement{
+			needs:  []permission{{resource: "resourcequotas", subresource: "status", verbs: []string{"update"}}},
+			impact: "it cannot charge quotas, and refuses to create the objects that they limit",
+		}.grantedBy(account, baseManifests),
+	}
+}
+
 // servingRequirements returns the permissions that Pinnace needs on its APIServices and, without --tls-cert-file, on its Secret.
 func (insp *inspection) servingRequirements(ctx context.Context, account string, hasCertFile bool) ([]requirement, error) {
 	groups, err := insp.groups(ctx)
@@ -155,7 +174,7 @@ func permissions(ctx context.Context, insp *inspection) ([]Finding, error) {
 	for i := range features {
 		features[i].optional = true
 	}
-	for _, d := range slices.Concat(baseRequirements(account), insp.leaderElection(account), serving, features) {
+	for _, d := range slices.Concat(baseRequirements(account), quotaRequirements(account, pod), insp.leaderElection(account), serving, features) {
 		for _, n := range d.needs {
 			checked += len(n.verbs)
 		}

@@ -115,7 +115,7 @@ func TestAggregatedDefaults(t *testing.T) {
 	want := map[string]any{
 		"priority and fairness": true,
 		"admission plugins": "NamespaceLifecycle NodeRestriction PodSecurity CertificateApproval CertificateSigning ClusterTrustBundleAttest CertificateSubjectRestriction " +
-			"MutatingAdmissionPolicy MutatingAdmissionWebhook ValidatingAdmissionPolicy ValidatingAdmissionWebhook",
+			"MutatingAdmissionPolicy MutatingAdmissionWebhook ValidatingAdmissionPolicy ValidatingAdmissionWebhook ResourceQuota",
 		"always allowed groups":            "system:masters",
 		"anonymous requests":               true,
 		"in-cluster CA lookup":             true,

@@ -24,6 +24,8 @@ const clusterWidePermissions = `
 create tokenreviews.authentication.k8s.io
 create subjectaccessreviews.authorization.k8s.io
 get,list,watch namespaces
+list,watch resourcequotas
+update resourcequotas/status
 list,watch mutatingadmissionpolicies,mutatingadmissionpolicybindings,mutatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings,validatingwebhookconfigurations.admissionregistration.k8s.io
 list,watch flowschemas,prioritylevelconfigurations.flowcontrol.apiserver.k8s.io
 patch flowschemas/status.flowcontrol.apiserver.k8s.io`
