@@ -33,6 +33,8 @@ const (
 	serverNode = "servers"
 	// allPods is a capacity that does not limit the kubelet.
 	allPods = 100
+	// absentTag is the tag of an image that cannot be pulled. The kubelet runs the same binary for all others.
+	absentTag = "absent"
 )
 
 // kubelet runs Pinnace's pods as processes, with their arguments, ConfigMaps, service account and readiness probe.
@@ -149,7 +151,7 @@ func (k *kubelet) syncPod(ctx context.Context, pod *corev1.Pod) (err error) {
 		return pods.Delete(ctx, pod.Name, *metav1.NewDeleteOptions(0))
 	case pod.DeletionTimestamp != nil:
 		c.signal()
-	case c == nil && len(k.running) < int(k.capacity.Load()):
+	case c == nil && len(k.running) < int(k.capacity.Load()) && !strings.HasSuffix(pod.Spec.Containers[0].Image, ":"+absentTag):
 		if c, err = k.start(ctx, pod); err != nil {
 			return err
 		}
