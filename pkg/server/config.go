@@ -278,7 +278,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Admission reads policy parameters with this client while a request waits, so the requests in flight bound its rate.
+	// Admission reads policy parameters and quotas with this client while a request waits, so the requests in flight bound its rate.
 	unlimited := rest.CopyConfig(clientConfig)
 	unlimited.QPS = -1
 	dynamicClient, err := dynamic.NewForConfig(unlimited)
@@ -301,10 +301,14 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	}
 	hostapi.RegisterAdmissionInformers(c.Informers, o.Admission)
 	parameters := policyparams.NewInitializer(c.Informers, client, dynamicClient, config.DrainedNotify())
+	quota, err := c.newQuotaInitializer(unlimited)
+	if err != nil {
+		return err
+	}
 	webhooks := c.webhookSettings()
 	var clusterPlugins authoradmission.Plugins
 	err = c.admissionOptions().ApplyTo(config, c.Informers, client, dynamicClient, utilfeature.DefaultFeatureGate,
-		config.EffectiveVersion, parameters, &clusterPlugins, loopbackInitializer{c}, webhooks.Initializer, c.testKinds.Initializers)
+		config.EffectiveVersion, parameters, quota, &clusterPlugins, loopbackInitializer{c}, webhooks.Initializer, c.testKinds.Initializers)
 	if err == nil {
 		err = c.setWebhookTransform(webhooks.Transform)
 	}
@@ -338,7 +342,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err := c.applyProjection(ctx, clientConfig, author); err != nil {
 		return err
 	}
-	config.AdmissionControl = c.buildAdmissionChain(parameters.Step(c.isPKIRequest), config.AdmissionControl)
+	config.AdmissionControl = c.buildAdmissionChain(parameters.Step(c.isPKIRequest), config.AdmissionControl, quota.Step())
 	return c.applyStorage()
 }
 

@@ -35,7 +35,6 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
-	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
@@ -161,7 +160,7 @@ func newProjector(c Config) (_ *Projector, err error) {
 	return p, nil
 }
 
-// withHostDecision leaves the decisions about privileged containers and feature gates to the host, in the namespaces in which it
+// withHostDecision leaves the validation of the pod template to the host, in the namespaces in which it
 // validates a copy. It also gives those requests their state, and delays their responses until the controller has completed them.
 func (p *Projector) withHostDecision(next http.Handler, config *genericapiserver.Config) http.Handler {
 	shutdown := config.ShutdownInitiatedNotify()
@@ -171,7 +170,7 @@ func (p *Projector) withHostDecision(next http.Handler, config *genericapiserver
 			next.ServeHTTP(w, r)
 			return
 		}
-		ctx, state := withRequestState(requestctx.With(privileged.Allow(r.Context()), requestctx.HostGates{}))
+		ctx, state := withRequestState(requestctx.With(r.Context(), requestctx.HostGates{}))
 		r = r.WithContext(ctx)
 		state.fromGarbageCollector = isGarbageCollector(r)
 		next.ServeHTTP(responsewriter.WrapForHTTP1Or2(&delayedResponse{

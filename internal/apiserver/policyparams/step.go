@@ -75,7 +75,8 @@ func (s step) requirePermissions(ctx context.Context, a admission.Attributes, ma
 			continue
 		}
 		if err := s.watches.use(r).awaitList(); apierrors.IsForbidden(err) {
-			return admission.NewForbidden(a, fmt.Errorf("policy %q with binding %q cannot be applied: %w", b.policy.GetName(), b.binding.GetName(), r.explain(err)))
+			return apierrors.NewForbidden(a.GetResource().GroupResource(), a.GetName(),
+				fmt.Errorf("policy %q with binding %q cannot be applied: %w", b.policy.GetName(), b.binding.GetName(), r.explain(err)))
 		}
 	}
 	return nil

@@ -5,7 +5,6 @@ package aggregated
 
 import (
 	"context"
-	"encoding/base64"
 	"fmt"
 	"net/http"
 	"os"
@@ -235,9 +234,8 @@ func testUnreadableParameters(t *testing.T, source daemonSetRef) {
 		t.Errorf("the copy has minReadySeconds %d, want 7", got)
 	}
 
-	source.expectError(c.admin, creation("/apis/certificates.pinnace.dev/v1/certificatesigningrequests", fmt.Sprintf(
-		"{metadata: {name: a}, spec: {signerName: example.com/a, usages: [client auth], request: %s}}", base64.StdEncoding.EncodeToString(clientCSRs(t)("a")))),
-		http.StatusForbidden, value)
+	csr := creation("/apis/certificates.pinnace.dev/v1/certificatesigningrequests", string(clientCSRs(t)("a")))
+	source.expectError(c.admin, csr, http.StatusForbidden, value)
 	// The revocation passes admission, and fails only later.
 	source.expectError(c.admin, creation(renamedPKI+"/certificaterevocations", `{spec: {serialNumber: "0a"}}`), http.StatusUnprocessableEntity, "serialNumber")
 }
