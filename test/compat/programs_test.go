@@ -149,7 +149,8 @@ func (w workspace) typeCheck(t *testing.T) lastrelease.Breaks {
 	require.NoError(t, err)
 	var patterns []string
 	for _, file := range modules {
-		w.runGo(t, "mod", "edit", "-dropreplace="+module, "-dropreplace="+module+"/client", file)
+		// "go mod tidy" raises k8s.io/kubernetes. A workspace would also load the older one's requirements, which are not published.
+		w.runGo(t, "mod", "edit", "-dropreplace="+module, "-dropreplace="+module+"/client", "-droprequire=k8s.io/kubernetes", file)
 		w.runGo(t, "work", "use", path.Dir(file))
 		patterns = append(patterns, "./"+path.Dir(file)+"/...")
 	}
