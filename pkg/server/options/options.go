@@ -76,7 +76,7 @@ type Options struct {
 
 	// DaemonSetRecommendedLabels makes the native copies of those DaemonSets keep the labels app.kubernetes.io/instance and managed-by.
 	DaemonSetRecommendedLabels bool
-	// DaemonSetExemptWebhooks names the validating webhooks that are not asked about those copies in their authors' names.
+	// DaemonSetExemptWebhooks names the webhooks and policies for native DaemonSets that do not get the authors' requests.
 	DaemonSetExemptWebhooks []string
 	// EventTTL is how long Events are retained after their last change, in whole seconds. 0 retains them indefinitely. It
 	// also applies to transient kinds that set no TTL of their own.
