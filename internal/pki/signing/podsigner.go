@@ -227,10 +227,15 @@ func (s *PodSigner) admit(request *certificatesv1.PodCertificateRequest) (crypto
 		return nil, refuse("spec.stubPKCS10Request is empty; upgrade the kubelet")
 	}
 	stub, err := x509.ParseCertificateRequest(spec.StubPKCS10Request)
-	if err == nil {
-		err = stub.CheckSignature()
-	}
 	if err != nil {
+		return nil, refuse("invalid spec.stubPKCS10Request: %v", err)
+	}
+	if err := certs.CheckCSRKey(stub); err != nil {
+		refusal := refuse("the volume's keyType: %v", err)
+		refusal.Reason = certificatesv1.PodCertificateRequestConditionUnsupportedKeyType
+		return nil, refusal
+	}
+	if err := stub.CheckSignature(); err != nil {
 		return nil, refuse("invalid spec.stubPKCS10Request: %v", err)
 	}
 	if key := certs.KeyTypeOf(stub.PublicKey); !isAllowed(key, s.config.Keys) {

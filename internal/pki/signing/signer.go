@@ -132,6 +132,9 @@ func (s *Signer) issue(csr *certificatesv1.CertificateSigningRequest, ca *author
 	if err := checkKubernetes(s.config.SignerName, request, csr.Spec.Usages); err != nil {
 		return Result{}, refuse("%v", err)
 	}
+	if err := certs.CheckCSRKey(request); err != nil {
+		return Result{}, refuse("spec.request: %v", err)
+	}
 	if err := certs.RecheckCSRSignature(request); err != nil && !bytes.Equal(csr.Spec.Request, s.verifiedRequest) {
 		return Result{}, refuse("spec.request is not signed by its own key: %v", err)
 	}
