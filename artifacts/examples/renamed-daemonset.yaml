@@ -7,7 +7,8 @@ kind: DaemonSet
 metadata:
   name: sleeper
   namespace: demo
-spec:
+# The next comment makes kustomize merge patches as for apps/v1. Without it, a patch replaces all containers.
+spec: # {"$ref":"#/definitions/io.k8s.api.apps.v1.DaemonSetSpec"}
   selector:
     matchLabels: {app: sleeper}
   template:
