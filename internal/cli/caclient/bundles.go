@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/util/cert"
 
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -77,13 +78,44 @@ func (g *Group) Bundles(ctx context.Context) (Bundles, error) {
 }
 
 // AwaitBundle is like Bundles, but waits briefly for the signer's roots, which a newly started server may not have published yet.
+// It fails if they are missing and the signer's CA reports a problem, such as its suspension.
 func (g *Group) AwaitBundle(ctx context.Context, signer string) (Bundles, error) {
 	for deadline := time.Now().Add(publishingDelay); ; time.Sleep(publishingDelay / 10) {
 		bundles, err := g.Bundles(ctx)
-		if err != nil || g.pki == nil || len(bundles.Roots(signer)) > 0 || time.Now().After(deadline) {
+		if err != nil || g.pki == nil || len(bundles.Roots(signer)) > 0 {
 			return bundles, err
 		}
+		if time.Now().After(deadline) {
+			return bundles, g.checkAuthority(ctx, signer, bundles)
+		}
 	}
+}
+
+// checkAuthority returns the problem that keeps a signer's CA from publishing its roots, or nil if none is known.
+func (g *Group) checkAuthority(ctx context.Context, signer string, bundles Bundles) error {
+	authority := g.authorityOf(ctx, signer)
+	if bundles.forbidden != nil || authority == nil || !authority.Status.Progressing || authority.Status.Message == "" {
+		return nil
+	}
+	return fmt.Errorf("signer %s is unavailable, because its CA %s reports: %s", signer, authority.Name, printable.Text(authority.Status.Message))
+}
+
+// authorityOf returns nil if the signer is external, or if the CAs cannot be read.
+func (g *Group) authorityOf(ctx context.Context, signer string) *pkiv1alpha1.CertificateAuthority {
+	if g.pki == nil {
+		return nil
+	}
+	authority, _ := Authorities{pki: g.pki}.forSigner(ctx, signer)
+	return authority
+}
+
+// Serves reports whether a signer has a trust bundle or, like that of a suspended CA, only a CA that names it.
+func (g *Group) Serves(ctx context.Context, signer string) bool {
+	if bundles, _ := g.Bundles(ctx); slices.Contains(bundles.Signers(), signer) {
+		return true
+	}
+	authority := g.authorityOf(ctx, signer)
+	return authority != nil && slices.Contains(authority.Status.SignerNames, signer)
 }
 
 // WatchBundles watches for changes that happened after the given bundles were read. It returns nil if listing them had failed.

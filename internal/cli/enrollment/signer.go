@@ -32,10 +32,8 @@ func defaultSigner(ctx context.Context, client *caclient.Client, usages []certif
 		signer = signers.PeerSignerName
 	}
 	// The caller reads the same bundles again, and reports any error then.
-	if group, err := client.GroupFor(signer); err == nil {
-		if bundles, _ := group.Bundles(ctx); slices.Contains(bundles.Signers(), signer) {
-			return signer
-		}
+	if group, err := client.GroupFor(signer); err == nil && group.Serves(ctx, signer) {
+		return signer
 	}
 	return DefaultSigner
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
+	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	apissigners "github.com/pinnace-io/pinnace/internal/pki/signers"
 )
@@ -21,13 +22,15 @@ type losses struct {
 	state *binding.State
 	// suspended says why each CA is suspended.
 	suspended map[string]error
+	// withoutCRL says why each CA that still signs for pods has no CRL.
+	withoutCRL map[string]error
 	// keptRings has the keys of the suspended, generated CAs that still have them, so that lost revocations can be repeated.
 	keptRings map[string]keyring.Ring
 }
 
 // findLosses must run before a missing CA is generated. Unless the loader suspends CAs, a loss is an error.
 func (s *signerLoader) findLosses(ctx context.Context, config *apissigners.Configuration) (l losses, err error) {
-	l.suspended, l.keptRings = map[string]error{}, map[string]keyring.Ring{}
+	l.suspended, l.withoutCRL, l.keptRings = map[string]error{}, map[string]error{}, map[string]keyring.Ring{}
 	generated := generatedAuthorities(config)
 	l.state, err = s.binding.Check(ctx, func(ctx context.Context) (bool, error) { return s.keysUsed(ctx, generated) })
 	databaseLost := s.suspends && errors.Is(err, binding.ErrOtherDatabase)
@@ -58,6 +61,9 @@ func (s *signerLoader) findLosses(ctx context.Context, config *apissigners.Confi
 			}
 		}
 	}
+	if databaseLost {
+		return l, s.exemptPodCAs(ctx, config, l)
+	}
 	if s.suspends || len(l.suspended) == 0 {
 		return l, nil
 	}
@@ -66,6 +72,28 @@ func (s *signerLoader) findLosses(ctx context.Context, config *apissigners.Confi
 		errs = append(errs, l.suspended[name])
 	}
 	return l, errors.Join(errs...)
+}
+
+// exemptPodCAs lets the CAs that serve only pods sign although the database is lost, because their certificates have no records and
+// name no CRL. One that lacks its key stays suspended, so that the root in the cluster's trust bundle is not replaced.
+func (s *signerLoader) exemptPodCAs(ctx context.Context, config *apissigners.Configuration, l losses) error {
+	for _, authority := range cacontroller.Describe(config, l.keptRings) {
+		if len(authority.PodSigners) == 0 || len(authority.Signers) > 0 {
+			continue
+		}
+		if !authority.FromFiles() {
+			exchanged, err := s.binding.Contradicts(ctx, authority.Name, authority.Ring)
+			if err != nil {
+				return err
+			}
+			if exchanged || len(authority.Ring.Keys) == 0 {
+				continue
+			}
+		}
+		l.withoutCRL[authority.Name] = l.suspended[authority.Name]
+		delete(l.suspended, authority.Name)
+	}
+	return nil
 }
 
 // rememberKeys stores the keys of the CAs in the database. Those from files count too, so that no CA is generated in their place.
@@ -92,6 +120,6 @@ func (s *signerLoader) recheckLosses(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	changed, err := s.binding.ClaimChanged(ctx)
-	s.stale = s.stale || changed || len(s.suspended) > 0
+	s.stale = s.stale || changed || len(s.suspended) > 0 || len(s.withoutCRL) > 0
 	return err
 }

@@ -78,8 +78,8 @@ type signerLoader struct {
 	rejectedFiles map[string]error
 	// rejectedPaths are the certificate files of the CAs in rejectedFiles.
 	rejectedPaths sets.Set[string]
-	// suspended says why each suspended CA is so.
-	suspended map[string]error
+	// suspended and withoutCRL are those of the last losses.
+	suspended, withoutCRL map[string]error
 	// starting is true until checkFilesAtStartup. No first copy of a CA is stored, because its files may yet be rejected.
 	starting bool
 }
@@ -196,12 +196,12 @@ func (s *signerLoader) apply(ctx context.Context, config *apissigners.Configurat
 	s.store.Commit(ctx, o.stored)
 	// Update the catalog before the signers. Revocation uses the catalog, so it must list a CA before that CA issues
 	// certificates.
-	s.catalog.SetSuspended(config, o.rings, o.suspended)
+	s.catalog.SetSuspended(config, o.rings, o.suspended, o.withoutCRL)
 	s.granted = o.signers
 	s.activate()
 	csr.GlobalMetrics().InitSigners(o.signers)
 	s.config, s.files, s.fileCAs = config, files, o.fileCAs
-	s.suspended = o.suspended
+	s.suspended, s.withoutCRL = o.suspended, o.withoutCRL
 	s.setRejectedFiles(ctx, o.rejectedFiles)
 	s.notify()
 	return nil

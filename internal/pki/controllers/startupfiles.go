@@ -58,7 +58,7 @@ func (s *signerLoader) checkFilesAtStartup(ctx context.Context, statusOf StoredS
 	if !reload {
 		return nil
 	}
-	s.catalog.SetSuspended(s.config, rings, s.suspended)
+	s.catalog.SetSuspended(s.config, rings, s.suspended, s.withoutCRL)
 	s.setRejectedFiles(ctx, rejected)
 	return s.reloadCAs(ctx)
 }

@@ -50,7 +50,7 @@ func (e crlEndpoint) Connect(ctx context.Context, name string, _ runtime.Object,
 	if !found {
 		return nil, apierrors.NewNotFound(e.resource, name)
 	}
-	if err := authority.CheckSuspended(); err != nil {
+	if err := authority.CheckCRL(); err != nil {
 		return nil, apierrors.NewServiceUnavailable(err.Error())
 	}
 	var body, versions []byte

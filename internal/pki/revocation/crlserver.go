@@ -38,8 +38,8 @@ func (c *CRLs) serveFile(w http.ResponseWriter, r *http.Request) {
 			if r.PathValue("file") != key.ID()+".crl" {
 				continue
 			}
-			if authority.Suspended != nil { // omit the cause, because the client is anonymous
-				http.Error(w, "the CA is suspended", http.StatusServiceUnavailable)
+			if authority.CheckCRL() != nil { // omit the cause, because the client is anonymous
+				http.Error(w, "the CRL is suspended", http.StatusServiceUnavailable)
 				return
 			}
 			switch crl, err := c.get(r.Context(), key); {

@@ -137,6 +137,18 @@ func (b *Binding) refuse(ctx context.Context, found contents) error {
 	return OtherDatabase(b.Service)
 }
 
+// Contradicts reports whether a database that Check has refused remembers another key for a CA.
+func (b *Binding) Contradicts(ctx context.Context, authority string, ring keyring.Ring) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	stored, err := b.Database.readRecord(ctx)
+	if err != nil {
+		return false, err
+	}
+	state := State{binding: b, stored: stored}
+	return state.CheckKey(authority, ring) != nil, nil
+}
+
 // OtherDatabase returns ErrOtherDatabase with the ways out. service is as in Binding.
 func OtherDatabase(service string) error {
 	return fmt.Errorf("%w, and this one lacks their revocations: use the previous database and its --etcd-servers and --etcd-prefix, "+

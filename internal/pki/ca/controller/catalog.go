@@ -25,6 +25,8 @@ type Authority struct {
 	Ring keyring.Ring
 	// Suspended is why the CA signs and publishes nothing, or nil. Its Ring may then have no keys.
 	Suspended error
+	// WithoutCRL is why the CA has no CRL although it signs for pods, or nil.
+	WithoutCRL error
 	// Generated is true if the server generated the CA and can rotate it.
 	Generated bool
 	// Config is the CA's entry in the signers configuration. It is empty for the server's own CA.
@@ -55,6 +57,13 @@ type Catalog struct {
 
 // FromFiles reports whether the signers configuration names the CA's certificate file.
 func (a Authority) FromFiles() bool { return a.Config.CertificateFile != "" }
+
+func (a Authority) signerNames() (names []string) {
+	for _, signer := range slices.Concat(a.Signers, a.PodSigners) {
+		names = append(names, signer.Name)
+	}
+	return names
+}
 
 // Describe returns the CAs of a configuration, starting with the server's own. rings holds their key rings, by name.
 func Describe(config *signers.Configuration, rings map[string]keyring.Ring) []Authority {
@@ -95,16 +104,24 @@ func (a Authority) CheckSuspended() error {
 	return fmt.Errorf("CA %q is suspended: %w", a.Name, a.Suspended)
 }
 
-// Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
-func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
-	c.SetSuspended(config, rings, nil)
+// CheckCRL returns an error with the cause if the CA must not sign a CRL, because its key or its revocations are lost.
+func (a Authority) CheckCRL() error {
+	if a.WithoutCRL != nil {
+		return fmt.Errorf("CA %q signs only for pods, and has no CRL: %w", a.Name, a.WithoutCRL)
+	}
+	return a.CheckSuspended()
 }
 
-// SetSuspended is like Set, and suspends the named CAs for the given causes.
-func (c *Catalog) SetSuspended(config *signers.Configuration, rings map[string]keyring.Ring, causes map[string]error) {
+// Set replaces the signer configuration. rings holds the key ring of each CA in config, by name.
+func (c *Catalog) Set(config *signers.Configuration, rings map[string]keyring.Ring) {
+	c.SetSuspended(config, rings, nil, nil)
+}
+
+// SetSuspended is like Set, and gives the named CAs the causes for Suspended and WithoutCRL.
+func (c *Catalog) SetSuspended(config *signers.Configuration, rings map[string]keyring.Ring, suspended, withoutCRL map[string]error) {
 	all := Describe(config, rings)
 	for i := range all {
-		all[i].Suspended = causes[all[i].Name]
+		all[i].Suspended, all[i].WithoutCRL = suspended[all[i].Name], withoutCRL[all[i].Name]
 	}
 	c.described.Store(&all)
 	c.version.Add(1)

@@ -228,7 +228,7 @@ func (c Controller) reportSuspension(ctx context.Context, authority Authority, o
 	for i := range status.Keys {
 		status.Keys[i].Unavailable = true
 	}
-	status.ObservedGeneration = object.Generation
+	status.ObservedGeneration, status.SignerNames = object.Generation, authority.signerNames()
 	status.Progressing = true // so that no command takes its change for applied
 	status.Message = "suspended, so it signs nothing and has no CRL: " + authority.Suspended.Error()
 	if equality.Semantic.DeepEqual(status, object.Status) {

@@ -227,7 +227,7 @@ func TestCatalogListsAllCertificatesOrNone(t *testing.T) {
 	counts := []int{len(catalog.Certificates())}
 	catalog.Set(f.config, f.rings)
 	counts = append(counts, len(catalog.Certificates()))
-	catalog.SetSuspended(f.config, nil, map[string]error{"web": errors.New("its key is lost")})
+	catalog.SetSuspended(f.config, nil, map[string]error{"web": errors.New("its key is lost")}, nil)
 	counts = append(counts, len(catalog.Certificates()))
 	if diff := cmp.Diff([]int{0, 2, 0}, counts); diff != "" {
 		t.Errorf("certificates before loading, after it, and with a suspended CA (-want +got):\n%s", diff)

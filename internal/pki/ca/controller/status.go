@@ -26,15 +26,15 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 	status := pkiv1alpha1.CertificateAuthorityStatus{
 		ObservedGeneration: r.object.Generation, Generated: r.Generated, FromFiles: r.FromFiles(),
 		Progressing: !r.removalEffectiveAt().IsZero(), MissingKeys: missing, NativeSignerNames: r.NativeSigners,
-		RenewalGracePeriods: r.GracePeriods,
+		RenewalGracePeriods: r.GracePeriods, SignerNames: r.signerNames(),
 	}
 	if r.Ring.Request != nil {
 		status.RequestedKeyID = r.Ring.Request.ID()
 	}
-	for _, signer := range slices.Concat(r.Signers, r.PodSigners) {
-		status.SignerNames = append(status.SignerNames, signer.Name)
-	}
 	problems := []string{r.specProblem(), r.expiryProblem(), r.sourceProblem()}
+	if r.WithoutCRL != nil {
+		problems = append(problems, "it signs only for pods, and has no CRL: "+r.WithoutCRL.Error())
+	}
 	if r.problem != nil {
 		problems = append(problems, strings.Split(r.problem.Error(), "\n")...)
 	}
