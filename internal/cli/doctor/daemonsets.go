@@ -19,12 +19,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 )
 
 const (
-	sourceUIDLabel   = "projection.pinnace.dev/source-uid"
-	sourceAnnotation = "projection.pinnace.dev/source"
 	recordAnnotation = "projection.pinnace.dev/record"
 	maxPending       = 30 * time.Second
 )
@@ -36,14 +35,15 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 		return nil, nil
 	}
 	// A source is created before its copy, so the copies are listed first.
-	copies, copiesErr := insp.Kube.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: sourceUIDLabel})
+	copies, copiesErr := insp.Kube.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: daemonsetcopy.SourceUIDLabel})
 	var out []Finding
 	sources := sets.New[string]()
 	healthy := 0
 	copied := sets.New[string]()
 	if copiesErr == nil {
+		copies.Items = slices.DeleteFunc(copies.Items, func(native appsv1.DaemonSet) bool { return !daemonsetcopy.Is(&native) })
 		for _, native := range copies.Items {
-			copied.Insert(native.Labels[sourceUIDLabel])
+			copied.Insert(native.Labels[daemonsetcopy.SourceUIDLabel])
 		}
 	}
 	err := eachObject(ctx, insp, resource, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
@@ -72,7 +72,7 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 	}
 	for _, native := range copies.Items {
 		name := native.Namespace + "/" + native.Name
-		if sources.Has(name) || native.Annotations[sourceAnnotation] != resource.GroupResource().String()+"/"+native.Name {
+		if sources.Has(name) || native.Annotations[daemonsetcopy.SourceAnnotation] != resource.GroupResource().String()+"/"+native.Name {
 			continue // the annotation tells the copies of another installation apart
 		}
 		// Both may have been deleted between the two lists.
@@ -80,10 +80,13 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 		if err != nil && !apierrors.IsNotFound(err) {
 			return out, err
 		}
-		if err == nil && current.DeletionTimestamp == nil && current.Labels[sourceUIDLabel] != "" {
+		if err == nil && current.DeletionTimestamp == nil && daemonsetcopy.Is(current) {
 			out = append(out, Finding{
 				Status: Warning, Message: fmt.Sprintf("the native DaemonSet %s runs without its source (SourceMissing)", name),
-				Remedy: "apply the source again and adopt the DaemonSet, or delete the DaemonSet",
+				Remedy: "apply the source again and adopt the DaemonSet, or detach and delete the DaemonSet, which stops its pods",
+				// The admission policy for copies refuses to delete one that has the label.
+				Command: fmt.Sprintf("kubectl label -n %s daemonsets.apps/%s %s- && kubectl delete -n %[1]s daemonsets.apps/%[2]s",
+					native.Namespace, native.Name, daemonsetcopy.SourceUIDLabel),
 			})
 		}
 	}

@@ -24,6 +24,13 @@ spec:
   - name: stays-a-copy
     expression: >-
       [oldObject, object].all(o, o == null || o.metadata.?labels['projection.pinnace.dev/source-uid'].hasValue())
+  # A DaemonSet that was made from the YAML of a copy has the label too. But it names another source, or Pinnace has not written it.
+  - name: names-its-source
+    expression: >-
+      oldObject.metadata.?annotations['projection.pinnace.dev/source'].optMap(s, s.endsWith('/' + oldObject.metadata.name)).orValue(true)
+  - name: written-by-pinnace
+    expression: >-
+      !has(oldObject.metadata.managedFields) || oldObject.metadata.managedFields.exists(f, f.?manager.orValue('') == 'pinnace-projection')
   # The garbage collector must be able to remove finalizers, even if a webhook changes the spec in that request.
   - name: not-terminating
     expression: '!has(oldObject.metadata.deletionTimestamp)'
