@@ -11,6 +11,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
+	"github.com/pinnace-io/pinnace/internal/aggregated/sourcetable"
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
@@ -73,6 +74,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 			}
 		}
 		if served.As.Group != served.Name {
+			sourcetable.Extend(storage, c.Clock)
 			endpoints.PrefixShortNames(storage)
 		}
 		c.capacity.AddTables(served.As.Group, storage)

@@ -13,6 +13,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
 )
 
 // conflictPeriod is how long conflicts count as routine. Behind a slow webhook, the status writes of a rollout can cause them without end.
@@ -189,12 +191,13 @@ func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectN
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
-	if native == nil || native.DeletionTimestamp != nil || native.Labels[sourceUIDLabel] == "" {
+	if native == nil || native.DeletionTimestamp != nil || !daemonsetcopy.Is(native) {
 		c.problems.set(name, reasonSynced)
 		return nil
 	}
 	c.problems.set(name, reasonSourceMissing)
 	c.warn(appsv1.SchemeGroupVersion, native, reasonSourceMissing,
-		fmt.Sprintf("%s does not exist. This DaemonSet keeps running until it is deleted or adopted.", c.sources.qualifiedName(name.Name)))
+		fmt.Sprintf("%s does not exist. This DaemonSet keeps running until it is adopted, or deleted after its label %s is removed.",
+			c.sources.qualifiedName(name.Name), sourceUIDLabel))
 	return nil
 }

@@ -35,6 +35,9 @@ func CertificateRequest(content []byte) (*x509.CertificateRequest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("not a PKCS #10 certificate request: %w", err)
 	}
+	if err := certs.CheckCSRKey(request); err != nil {
+		return nil, err
+	}
 	if err := certs.CheckCSRSignature(request); err != nil {
 		return nil, fmt.Errorf("the certificate request has an invalid signature: %w", err)
 	}

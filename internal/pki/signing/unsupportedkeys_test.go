@@ -16,6 +16,7 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -57,6 +58,10 @@ func TestUnsupportedKeysAreNamed(t *testing.T) {
 		refusal, ok := errors.AsType[*signing.Refusal](err)
 		if !ok || refusal.Reason != certificatesv1.PodCertificateRequestConditionUnsupportedKeyType || !strings.Contains(refusal.Message, name) {
 			t.Errorf("a pod: got %#v, want UnsupportedKeyType with %s", err, name)
+		}
+
+		if _, err := userfile.CertificateRequest(der); err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("a file: got %v, want an error that names %s", err, name)
 		}
 	}
 }
