@@ -7,8 +7,11 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -22,28 +25,47 @@ import (
 // new template keeps those that they make only at creation. The source stores that content with its first change of the spec.
 
 // inheritFromCopy adds the copy's mutations to m.old and m.input, if the stored source lacks them. stored is nil for a creation.
-// It returns the labels and annotations that m.input has gained.
-func (v verdict) inheritFromCopy(ctx context.Context, m *mutation, stored *appsv1.DaemonSet) (added metav1.ObjectMeta, _ error) {
+func (v verdict) inheritFromCopy(ctx context.Context, m *mutation, stored *appsv1.DaemonSet) error {
 	native, err := v.copyToInheritFrom(ctx, stored)
 	if native == nil {
-		return added, err
+		return err
+	}
+	if repeats, err := v.hostRepeats(ctx, stored, native); repeats || err != nil {
+		return err
 	}
 	mutated := withoutClientAdditions(stored, native)
 	if m.input.Spec, err = rebase(m.input.Spec, stored.Spec, mutated.Spec); err != nil {
-		return added, apierrors.NewBadRequest("merging the change with the native DaemonSet: " + err.Error())
+		return apierrors.NewBadRequest("merging the change with the native DaemonSet: " + err.Error())
 	}
 	apps.SetObjectDefaults_DaemonSet(m.input) // an older host has fewer defaults
 	apps.SetObjectDefaults_DaemonSet(mutated)
 	m.old.Spec = mutated.Spec
 
-	added = addedToCopy(mutated)
-	added.Labels = without(added.Labels, func(key string) bool { return metav1.HasLabel(stored.ObjectMeta, key) })
-	added.Annotations = without(added.Annotations, func(key string) bool { return metav1.HasAnnotation(stored.ObjectMeta, key) })
+	added := lackedBy(stored, addedToCopy(mutated))
+	m.inherited = lackedBy(m.input, added)
 	addMetadata(m.old, added)
-	added.Labels = without(added.Labels, func(key string) bool { return metav1.HasLabel(m.input.ObjectMeta, key) })
-	added.Annotations = without(added.Annotations, func(key string) bool { return metav1.HasAnnotation(m.input.ObjectMeta, key) })
 	addMetadata(m.input, added)
-	return added, nil
+	return nil
+}
+
+// hostRepeats reports whether each update of a copy would repeat its mutations. The source must then stay without them.
+func (v verdict) hostRepeats(ctx context.Context, stored, native *appsv1.DaemonSet) (bool, error) {
+	if hasSamePodSpec(stored, native) {
+		return false, nil
+	}
+	result, err := v.dryRunWrite(ctx, native)
+	if isRefusal(err) {
+		return invalidFields(err) != nil, nil // the request may end another refusal
+	}
+	return err == nil && findRepeat(stored, native, result) != "", err
+}
+
+// lackedBy returns those of the labels and annotations that ds does not have.
+func lackedBy(ds *appsv1.DaemonSet, given metav1.ObjectMeta) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Labels:      without(given.Labels, func(key string) bool { return metav1.HasLabel(ds.ObjectMeta, key) }),
+		Annotations: without(given.Annotations, func(key string) bool { return metav1.HasAnnotation(ds.ObjectMeta, key) }),
+	}
 }
 
 // copyToInheritFrom returns the copy of a source that lacks the mutations, or nil. The copy must have the source's spec, and no
@@ -103,15 +125,17 @@ func withoutClientAdditions(source, native *appsv1.DaemonSet) *appsv1.DaemonSet 
 
 // rebase makes the changes from base to changed in target.
 func rebase(changed, base, target appsv1.DaemonSetSpec) (result appsv1.DaemonSetSpec, _ error) {
+	if apiequality.Semantic.DeepEqual(base, target) {
+		return changed, nil
+	}
 	var encoded [3][]byte
-	for i, spec := range []appsv1.DaemonSetSpec{base, changed, target} {
+	var ports [3]map[string][]corev1.ContainerPort
+	for i, spec := range []*appsv1.DaemonSetSpec{base.DeepCopy(), changed.DeepCopy(), target.DeepCopy()} {
+		ports[i] = takePorts(spec)
 		var err error
 		if encoded[i], err = json.Marshal(spec); err != nil {
 			return result, err
 		}
-	}
-	if string(encoded[0]) == string(encoded[2]) {
-		return changed, nil
 	}
 	patch, err := strategicpatch.CreateTwoWayMergePatch(encoded[0], encoded[1], result)
 	if err != nil {
@@ -121,8 +145,44 @@ func rebase(changed, base, target appsv1.DaemonSetSpec) (result appsv1.DaemonSet
 	if err != nil {
 		return result, err
 	}
-	err = json.Unmarshal(merged, &result)
-	return result, err
+	if err := json.Unmarshal(merged, &result); err != nil {
+		return result, err
+	}
+	for _, c := range containersOf(&result) {
+		c.Ports = rebasePorts(ports[1][c.Name], ports[0][c.Name], ports[2][c.Name])
+	}
+	return result, nil
+}
+
+func containersOf(spec *appsv1.DaemonSetSpec) (all []*corev1.Container) {
+	for _, list := range [][]corev1.Container{spec.Template.Spec.InitContainers, spec.Template.Spec.Containers} {
+		for i := range list {
+			all = append(all, &list[i])
+		}
+	}
+	return all
+}
+
+// takePorts removes each container's ports and returns them. A strategic patch would confuse TCP and UDP ports of the same number.
+func takePorts(spec *appsv1.DaemonSetSpec) map[string][]corev1.ContainerPort {
+	ports := map[string][]corev1.ContainerPort{}
+	for _, c := range containersOf(spec) {
+		ports[c.Name] = c.Ports
+		c.Ports = nil
+	}
+	return ports
+}
+
+func rebasePorts(changed, base, target []corev1.ContainerPort) []corev1.ContainerPort {
+	if slices.Equal(changed, base) {
+		return target
+	}
+	added := slices.DeleteFunc(slices.Clone(target), func(port corev1.ContainerPort) bool {
+		return slices.ContainsFunc(slices.Concat(base, changed), func(own corev1.ContainerPort) bool {
+			return own.ContainerPort == port.ContainerPort && own.Protocol == port.Protocol
+		})
+	})
+	return slices.Concat(changed, added)
 }
 
 // removeUnchanged removes the labels and annotations of ds that still have the given values.

@@ -4,9 +4,11 @@
 package projection
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -24,7 +26,7 @@ func TestRebase(t *testing.T) {
 		},
 		"another variable": {
 			"containers: [{name: agent, image: a, env: [{name: C}]}]",
-			"containers: [{name: first}, {name: agent, image: m/a, env: [{name: C}, {name: B}]}], hostname: h",
+			"containers: [{name: first}, {name: agent, image: m/a, env: [{name: B}, {name: C}]}], hostname: h",
 		},
 		"a list is removed, as in a client-side apply": {
 			"containers: [{name: agent, image: a}]",
@@ -34,6 +36,22 @@ func TestRebase(t *testing.T) {
 		got, err := rebase(withPodSpec(t, test.changed).Spec, withPodSpec(t, stored).Spec, withPodSpec(t, mutated).Spec)
 		require.NoError(t, err)
 		if diff := cmp.Diff(withPodSpec(t, test.want).Spec, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+func TestRebaseKeepsPortsOfOneNumber(t *testing.T) {
+	const tcp, udp, injected = "{containerPort: 53, protocol: TCP}", "{containerPort: 53, protocol: UDP}", "{containerPort: 9090}"
+	spec := func(ports ...string) appsv1.DaemonSetSpec {
+		return withPodSpec(t, "containers: [{name: dns, ports: ["+strings.Join(ports, ",")+"]}]").Spec
+	}
+	for name, test := range map[string]struct{ base, changed []string }{
+		"added": {[]string{tcp}, []string{tcp, udp}}, "removed": {[]string{tcp, udp}, []string{udp}}, "kept": {[]string{tcp, udp}, []string{tcp, udp}},
+	} {
+		got, err := rebase(spec(test.changed...), spec(test.base...), spec(append(test.base, injected)...))
+		require.NoError(t, err)
+		if diff := cmp.Diff(spec(append(test.changed, injected)...), got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}

@@ -17,15 +17,20 @@ import (
 
 // mutation is one pass of the cluster's mutating rules over a write. Its objects are views; see asNative.
 type mutation struct {
-	old, input, output *appsv1.DaemonSet
+	// requested and stored are the source's. stored is nil for a creation.
+	requested, stored *appsv1.DaemonSet
+	// input and old are what the rules get. They also have what the source inherits from its copy, of which inherited is the metadata.
+	input, old *appsv1.DaemonSet
+	inherited  metav1.ObjectMeta
+	output     *appsv1.DaemonSet
 }
 
 // appliesTo reports whether the pass was about the same content. A creation is not repeated.
-func (m *mutation) appliesTo(input, old *appsv1.DaemonSet) bool {
+func (m *mutation) appliesTo(requested, stored *appsv1.DaemonSet) bool {
 	same := func(a, b *appsv1.DaemonSet) bool {
 		return a != nil && b != nil && hasSameSpec(a, b) && hasSameMetadata(a, b) && slices.Equal(a.Finalizers, b.Finalizers)
 	}
-	return m != nil && same(m.old, old) && same(m.input, input)
+	return m != nil && same(m.stored, stored) && same(m.requested, requested)
 }
 
 // Admit implements admission.MutationInterface. It makes a source store what a native DaemonSet would.
@@ -47,23 +52,16 @@ func (v verdict) Admit(ctx context.Context, a admission.Attributes, _ admission.
 func (v verdict) mutate(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
 	ctx, cancel := withTimeToRespond(ctx)
 	defer cancel()
-	m := &mutation{input: asNative(source), old: asNative(old)}
-	if a.GetSubresource() != "" {
-		m.input.Spec = m.old.Spec // the strategy ignores the request's spec
-	}
-	keepsSpec := old != nil && hasSameSpec(m.input, m.old)
-	inherited, err := v.inheritFromCopy(ctx, m, old)
-	if err == nil {
-		err = v.runMutation(ctx, a, m, source, old)
-	}
+	m, err := v.runMutation(ctx, a, source, old)
 	if err = inconclusiveAsRetry(ctx, err); err != nil {
 		return err
 	}
+	keepsSpec := old != nil && hasSameSpec(m.requested, m.stored)
 	output := m.output.DeepCopy()
 	switch {
 	case keepsSpec && (hasSameSpec(output, m.old) || old.DeletionTimestamp != nil):
 		// The stored spec stays, so the source inherits nothing yet. That of a terminating source can no longer reach its pods.
-		removeUnchanged(output, inherited)
+		removeUnchanged(output, m.inherited)
 	case a.GetSubresource() != "":
 		return v.forbidden(source, "the cluster's mutating admission changes its spec, which a write to /status cannot store. "+
 			"Send the request without the subresource")
@@ -74,60 +72,84 @@ func (v verdict) mutate(ctx context.Context, a admission.Attributes, source, old
 	return nil
 }
 
-// runMutation sets m.output. It reuses the request's last pass, because storage runs admission again after a conflict, and a slow
-// webhook would then use up the request's time.
-func (v verdict) runMutation(ctx context.Context, a admission.Attributes, m *mutation, source, old *appsv1.DaemonSet) error {
+// runMutation reuses the request's last pass, because storage runs admission again after a conflict, and a slow webhook would then
+// use up the request's time.
+func (v verdict) runMutation(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) (*mutation, error) {
+	m := &mutation{requested: asNative(source), stored: asNative(old)}
+	if a.GetSubresource() != "" {
+		m.requested.Spec = m.stored.Spec // the strategy ignores the request's spec
+	}
 	state := requestStateFrom(ctx)
-	if last := state.mutation.Load(); last.appliesTo(m.input, m.old) {
-		m.output = last.output
-		return nil
+	if last := state.mutation.Load(); last.appliesTo(m.requested, m.stored) {
+		return last, nil
+	}
+	m.input = m.requested.DeepCopy()
+	m.old = m.stored.DeepCopy()
+	if err := v.inheritFromCopy(ctx, m, old); err != nil {
+		return nil, err
 	}
 	m.output = m.input.DeepCopy()
 	if err := v.author.Mutate(ctx, a, m.output, m.old); err != nil {
-		return err
+		return nil, err
 	}
-	if err := v.mutateAdoption(ctx, a, m, source, old); err != nil {
-		return err
+	effects, err := v.adoptionEffects(ctx, a.GetNamespace(), m.output.Name, source, old)
+	if err != nil {
+		return nil, err
+	}
+	for _, overwritten := range effects {
+		if err := v.mutateAgain(ctx, a, m, overwritten); err != nil {
+			return nil, err
+		}
 	}
 	// Storage normalizes what it reads, and the record must be valid for that.
 	if err := apps.NormalizeDaemonSet(m.output); err != nil {
-		return apierrors.NewBadRequest("the result of the cluster's mutating admission is invalid: " + err.Error())
+		return nil, apierrors.NewBadRequest("the result of the cluster's mutating admission is invalid: " + err.Error())
 	}
 	state.mutation.Store(m)
-	return nil
+	return m, nil
 }
 
-// mutateAdoption adds the rules for what an adoption or a restore does in the cluster, which need not be the request's own operation.
-func (v verdict) mutateAdoption(ctx context.Context, a admission.Attributes, m *mutation, source, old *appsv1.DaemonSet) error {
+// adoptionEffects returns the old objects of the further passes that an adoption or a restore needs, because what it does in the
+// cluster is not the request's own operation. nil stands for a creation.
+func (v verdict) adoptionEffects(ctx context.Context, namespace, name string, source, old *appsv1.DaemonSet) (effects []*appsv1.DaemonSet, _ error) {
 	adopting := requestsAdoption(source, old) && source.DeletionTimestamp == nil
 	restoring := old == nil && metav1.HasAnnotation(source.ObjectMeta, recordAnnotation)
-	if (!adopting && !restoring) || m.output.Name == "" {
-		return nil
+	if (!adopting && !restoring) || name == "" {
+		return nil, nil
 	}
-	native, err := v.getNative(ctx, a.GetNamespace(), m.output.Name)
+	native, err := v.getNative(ctx, namespace, name)
 	if apierrors.IsForbidden(err) {
-		return nil // validation decides whether the request needs the RoleBinding
+		return nil, nil // validation decides whether the request needs the RoleBinding
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var r record
 	if old != nil {
-		r, _ = v.key.verify(old)
+		r, _ := v.key.verify(old)
+		if native != nil && r.owns(source, native) {
+			return nil, nil
+		}
+		// An update needs no rule for a creation, so it can trust a record whose key was replaced.
+		sawCreation := r.Mutated || (native != nil && unverifiedRecord(old.Annotations[recordAnnotation]).Mutated)
+		if !sawCreation {
+			effects = append(effects, nil)
+		}
 	}
-	switch {
-	case native == nil && old != nil && !r.Mutated:
-		// The update creates the copy, and the rules have not seen the source's creation.
-	case native == nil, r.owns(source, native):
-		return nil
-	case !adopting && native.Annotations[revisionAnnotation] != unverifiedRecord(source.Annotations[recordAnnotation]).Applied:
-		return nil // the restored source does not overwrite this DaemonSet
+	if native != nil && (adopting || native.Annotations[revisionAnnotation] == unverifiedRecord(source.Annotations[recordAnnotation]).Applied) {
+		effects = append(effects, asNative(native))
 	}
+	return effects, nil
+}
+
+// mutateAgain adds a pass to m.output. If a rule then repeats its change, only this pass counts, as if the author had sent the
+// request to apps/v1.
+func (v verdict) mutateAgain(ctx context.Context, a admission.Attributes, m *mutation, old *appsv1.DaemonSet) error {
 	first := m.output.DeepCopy()
-	if err := v.author.Mutate(ctx, a, m.output, asNative(native)); err != nil {
+	if err := v.author.Mutate(ctx, a, m.output, old); err != nil || findRepeat(m.input, first, m.output) == "" {
 		return err
 	}
-	return v.checkRepeat(m.input, first, m.output)
+	m.output = m.input.DeepCopy()
+	return v.author.Mutate(ctx, a, m.output, old)
 }
 
 // isExempt reports whether the cluster's rules are not asked about an update: it changes only the status or the finalizers. So no

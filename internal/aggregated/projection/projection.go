@@ -35,11 +35,12 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
+	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
 // Name is used as the name of the Secret with the signing key, as the field manager, and as the source of Events.
-const Name = "pinnace-projection"
+const Name = daemonsetcopy.FieldManager
 
 const (
 	prefix = "projection.pinnace.dev/"
@@ -50,8 +51,8 @@ const (
 	adoptAnnotation  = prefix + "adopt"
 
 	// The label and annotations on the native copy of a DaemonSet.
-	sourceUIDLabel             = prefix + "source-uid"
-	sourceAnnotation           = prefix + "source"
+	sourceUIDLabel             = daemonsetcopy.SourceUIDLabel
+	sourceAnnotation           = daemonsetcopy.SourceAnnotation
 	sourceGenerationAnnotation = prefix + "source-generation"
 	revisionAnnotation         = prefix + "revision"
 	copiedKeysAnnotation       = prefix + "copied-keys"

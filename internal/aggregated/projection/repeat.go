@@ -4,6 +4,7 @@
 package projection
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,10 +14,10 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/admission"
 )
 
 // The mutating rules run twice: for the author's request, and in the host for Pinnace's. Kubernetes asks them to be idempotent.
@@ -29,25 +30,41 @@ const (
 		"--daemonset-exempt-webhooks, or the chart's daemonSetExemptWebhooks"
 )
 
-// checkRepeat refuses a write if the second pass has repeated or overwritten a change of the first to the pod spec.
-func (p *Projector) checkRepeat(input, first, second *appsv1.DaemonSet) error {
-	specs := []*corev1.PodSpec{&input.Spec.Template.Spec, first.Spec.Template.Spec.DeepCopy(), &second.Spec.Template.Spec}
-	if apiequality.Semantic.DeepEqual(specs[0], specs[1]) {
+// checkHostMutation refuses a write if the host's pass has repeated or overwritten what the author's pass wants in the pod spec.
+// result is that of the host's dry run.
+func (v verdict) checkHostMutation(ctx context.Context, a admission.Attributes, result *appsv1.DaemonSet) error {
+	m := requestStateFrom(ctx).mutation.Load()
+	if m == nil || hasSamePodSpec(m.output, result) {
 		return nil
 	}
-	acceptLateImages(specs[0].Containers, specs[1].Containers, specs[2].Containers)
-	acceptLateImages(specs[0].InitContainers, specs[1].InitContainers, specs[2].InitContainers)
-	var fields [3]map[string]any
-	for i, spec := range specs {
-		var err error
-		if fields[i], err = runtime.DefaultUnstructuredConverter.ToUnstructured(spec); err != nil {
+	path := findRepeat(m.input, m.output, result)
+	if path == "" {
+		// A rule leaves no trace if the request has its value already. It shows by undoing the host's change.
+		again := m.output.DeepCopy()
+		result.Spec.Template.Spec.DeepCopyInto(&again.Spec.Template.Spec)
+		if err := v.author.Mutate(ctx, a, again, m.old); err != nil && !isRefusal(err) {
 			return err
 		}
+		path = findUndone(podSpecPath, podFields(m.output), podFields(result), podFields(again))
 	}
-	if path := changedTwice(podSpecPath, fields[0], fields[1], fields[2]); path != "" {
-		return p.forbidden(first, fmt.Sprintf("the cluster's admission changes %.200q twice. %s", path, repeatAdvice))
+	if path == "" {
+		return nil
 	}
-	return nil
+	return v.forbidden(result, fmt.Sprintf("the cluster's admission changes %.200q twice. %s", path, repeatAdvice))
+}
+
+// findRepeat returns the path of a field in the pod spec that two passes have both changed, or "".
+func findRepeat(input, first, second *appsv1.DaemonSet) string {
+	first = first.DeepCopy()
+	before, between, after := input.Spec.Template.Spec, first.Spec.Template.Spec, second.Spec.Template.Spec
+	acceptLateImages(before.Containers, between.Containers, after.Containers)
+	acceptLateImages(before.InitContainers, between.InitContainers, after.InitContainers)
+	return changedTwice(podSpecPath, podFields(input), podFields(first), podFields(second))
+}
+
+func podFields(ds *appsv1.DaemonSet) map[string]any {
+	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&ds.Spec.Template.Spec) // every pod spec has a JSON form
+	return fields
 }
 
 // acceptLateImages gives the containers that the first pass has added their final images. A rule about images that precedes the
@@ -77,6 +94,25 @@ func changedTwice(path string, input, first, second any) string {
 		if found := changedTwice(path+key, before[key], between[key], after[key]); found != "" {
 			return found
 		}
+	}
+	return ""
+}
+
+// findUndone is like changedTwice, for a part that the second step has changed back.
+func findUndone(path string, input, first, second any) string {
+	if reflect.DeepEqual(input, first) {
+		return ""
+	}
+	before, _ := partsOf(input)
+	between, _ := partsOf(first)
+	after, _ := partsOf(second)
+	for _, key := range slices.Concat(slices.Sorted(maps.Keys(between)), slices.Sorted(maps.Keys(before))) {
+		if found := findUndone(path+key, before[key], between[key], after[key]); found != "" {
+			return found
+		}
+	}
+	if reflect.DeepEqual(input, second) {
+		return path
 	}
 	return ""
 }
@@ -116,7 +152,7 @@ func explainRepeat(err error, m *mutation) error {
 	i := slices.IndexFunc(causes, func(cause metav1.StatusCause) bool {
 		return cause.Type == metav1.CauseTypeFieldValueDuplicate || strings.HasSuffix(cause.Field, ".mountPath")
 	})
-	if i < 0 || m == nil || apiequality.Semantic.DeepEqual(m.input.Spec.Template.Spec, m.output.Spec.Template.Spec) {
+	if i < 0 || m == nil || hasSamePodSpec(m.input, m.output) {
 		return err
 	}
 	failure, _ := errors.AsType[*apierrors.StatusError](err)

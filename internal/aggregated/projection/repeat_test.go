@@ -20,7 +20,7 @@ func withPodSpec(t *testing.T, fields string) *appsv1.DaemonSet {
 	return ds
 }
 
-func TestCheckRepeat(t *testing.T) {
+func TestFindRepeat(t *testing.T) {
 	const agent = "containers: [{name: agent, image: a}"
 	for name, test := range map[string]struct{ input, first, second, want string }{
 		"idempotent":        {"", "hostname: a", "hostname: a", ""},
@@ -40,10 +40,23 @@ func TestCheckRepeat(t *testing.T) {
 			".containers[b].env[USER].value",
 		},
 	} {
-		p := &Projector{sources: &sourceClient{}}
-		err := p.checkRepeat(withPodSpec(t, test.input), withPodSpec(t, test.first), withPodSpec(t, test.second))
-		if (err != nil) != (test.want != "") || (err != nil && !strings.Contains(err.Error(), `"`+podSpecPath+test.want+`"`)) {
-			t.Errorf("%s: got %v, want a refusal for %q", name, err, test.want)
+		got := findRepeat(withPodSpec(t, test.input), withPodSpec(t, test.first), withPodSpec(t, test.second))
+		if strings.TrimPrefix(got, podSpecPath) != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestFindUndone(t *testing.T) {
+	for name, test := range map[string]struct{ input, first, second, want string }{
+		"kept":          {"hostname: a", "hostname: b", "hostname: b", ""},
+		"another value": {"hostname: a", "hostname: b", "hostname: c", ""},
+		"changed back":  {"nodeSelector: {a: b}", "nodeSelector: {a: c}, hostname: a", "nodeSelector: {a: b}, hostname: a", ".nodeSelector.a"},
+		"removed again": {"", "hostPID: true", "", ".hostPID"},
+	} {
+		fields := func(spec string) map[string]any { return podFields(withPodSpec(t, spec)) }
+		if got := findUndone("", fields(test.input), fields(test.first), fields(test.second)); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
 }

@@ -83,9 +83,6 @@ func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
 		return v.nameTaken(w, planned.native)
 	}
 	result, err := v.dryRunWrite(ctx, cmp.Or(planned.next, planned.native))
-	if m := requestStateFrom(ctx).mutation.Load(); err == nil && m != nil && planned.next != nil {
-		err = v.checkRepeat(m.input, m.output, result)
-	}
 	if err := v.afterDryRun(ctx, w, result, planned, err); err != nil {
 		return err
 	}
@@ -147,6 +144,9 @@ func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned pl
 
 // afterDryRun completes a verdict. As in the cluster, no validating rule gets an invalid object.
 func (v verdict) afterDryRun(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan, hostErr error) error {
+	if result != nil && w.changed {
+		hostErr = v.checkHostMutation(ctx, w.Attributes, result)
+	}
 	if hostErr != nil && (!isRefusal(hostErr) || invalidFields(hostErr) != nil) {
 		return hostErr
 	}

@@ -126,6 +126,10 @@ func hasSameMetadata(a, b *appsv1.DaemonSet) bool {
 		apiequality.Semantic.DeepEqual(a.OwnerReferences, b.OwnerReferences)
 }
 
+func hasSamePodSpec(a, b *appsv1.DaemonSet) bool {
+	return apiequality.Semantic.DeepEqual(a.Spec.Template.Spec, b.Spec.Template.Spec)
+}
+
 func hasSameSpec(a, b *appsv1.DaemonSet) bool {
 	return apiequality.Semantic.DeepEqual(a.Spec, b.Spec)
 }

@@ -29,6 +29,7 @@ func TestArgoCD(t *testing.T) {
 	c.serve(t, enableProjection)
 	c.startControllers(t)
 	argo.configure()
+	c.source(t, "defaults").in("demo").addMutator("injector.example.com", injectSidecar)
 
 	var apps []application
 	for i, app := range []application{

@@ -6,7 +6,6 @@ package aggregated
 import (
 	"net/http"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,15 +72,6 @@ func TestCopiesAfterDataLoss(t *testing.T) {
 			t.Errorf("the remaining DaemonSets (-want +got):\n%s", diff)
 		}
 	})
-}
-
-func (c *projectionCluster) shell(t *testing.T, script string) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
-	cmd.Env = []string{"PATH=" + c.Assets + ":" + os.Getenv("PATH"), "HOME=" + t.TempDir(), "KUBECONFIG=" + c.Kubeconfig()}
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v: %s", script, err, out)
-	}
 }
 
 // testClones leaves native DaemonSets that users have made from the YAML of a copy.

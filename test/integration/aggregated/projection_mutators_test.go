@@ -28,6 +28,7 @@ func mutatorTests() map[string]func(*testing.T, daemonSetRef) {
 		"exempted":        testExemptInjector,
 		"prefixed":        testRepeatingPrefix,
 		"per-user":        testMutationPerUser,
+		"adopted":         testAdoptionWithRepeatingMutator,
 		"stamped":         testTimeStamps,
 		"slow":            testSlowMutator,
 		"bookkeeping":     testMutatorOfBookkeeping,
@@ -70,6 +71,14 @@ func mirrorImages(_ *admissionv1.AdmissionRequest, ds *appsv1.DaemonSet) string 
 			i, strings.TrimPrefix(container.Image, "mirror/")))
 	}
 	return strings.Join(operations, ",")
+}
+
+// prefixImage is not idempotent.
+func prefixImage(_ *admissionv1.AdmissionRequest, ds *appsv1.DaemonSet) string {
+	if ds == nil {
+		return ""
+	}
+	return `{op: add, path: /spec/template/spec/containers/0/image, value: "mirror/` + ds.Spec.Template.Spec.Containers[0].Image + `"}`
 }
 
 // stampTime changes an annotation of the DaemonSet and of its pods in every request.
@@ -156,7 +165,25 @@ func testRepeatingPrefix(_ *testing.T, source daemonSetRef) {
 }
 
 func testMutationPerUser(_ *testing.T, source daemonSetRef) {
-	source.expectError(source.cluster.developer, source.createCall(""), http.StatusForbidden, `changes "spec.template.spec.nodeSelector.system" twice`)
+	// With the second manifest, the author's pass changes nothing.
+	for _, fields := range []string{"", `nodeSelector: {system: "false"}, `} {
+		request := creation(source.collection(), strings.Replace(source.manifest(""), "containers:", fields+"containers:", 1))
+		source.expectError(source.cluster.developer, request, http.StatusForbidden, `changes "spec.template.spec.nodeSelector.system" twice`)
+	}
+}
+
+// The rule prefixes the image in every request of a user, and an adoption passes the rules twice.
+func testAdoptionWithRepeatingMutator(_ *testing.T, source daemonSetRef) {
+	source.addMutator("prefix.example.com", func(request *admissionv1.AdmissionRequest, ds *appsv1.DaemonSet) string {
+		if strings.HasPrefix(request.UserInfo.Username, "system:") {
+			return ""
+		}
+		return prefixImage(request, ds)
+	})
+	source.native().create("")
+	source.create(adopting)
+	source.awaitCopy()
+	source.native().expect("mirror/agent:1", 1)
 }
 
 // Each request restarts the pods once, as for a native DaemonSet.

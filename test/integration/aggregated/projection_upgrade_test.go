@@ -40,6 +40,7 @@ func TestProjectionUpgrade(t *testing.T) {
 	hooks.addMutator("a-injector.example.com", injectWithMarker)
 	hooks.addMutator("b-mirror.example.com", mirrorImages)
 	hooks.addMutator("c-defaults.example.com", hardenAtCreation)
+	c.source(t, "exempt").in("demo").addMutator(exemptWebhook, prefixImage)
 	c.developer = developer
 
 	first := map[string]func(daemonSetRef){
@@ -53,6 +54,9 @@ func TestProjectionUpgrade(t *testing.T) {
 	pods := map[string][]string{}
 	t.Run("released", func(t *testing.T) {
 		released := c.serveReleased(t)
+		for _, name := range []string{"exempt", "upgraded-detached"} {
+			released.source(t, name).in("demo").start()
+		}
 		for name := range first {
 			source, native := released.source(t, name).in("demo"), c.source(t, name).in("demo").native()
 			source.do(applying("agent:1")(source))
@@ -64,8 +68,8 @@ func TestProjectionUpgrade(t *testing.T) {
 			pods[name] = native.podUIDs()
 		}
 	})
-	c.serve(t, enableProjection)
-	tests := map[string]func(*testing.T, daemonSetRef){}
+	c.serve(t, enableProjection, "--daemonset-exempt-webhooks="+exemptWebhook)
+	tests := map[string]func(*testing.T, daemonSetRef){"exempt": testUpgradeWithExemptRule, "upgraded-detached": testUpgradeOfDetachedSource}
 	for name, write := range first {
 		tests[name] = func(t *testing.T, source daemonSetRef) {
 			source = source.in("demo")
@@ -89,6 +93,25 @@ func TestProjectionUpgrade(t *testing.T) {
 		}
 	}
 	c.runAll(t, tests)
+}
+
+// The host prefixes the image in every write, so the source must not inherit the prefix.
+func testUpgradeWithExemptRule(_ *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	source.do(applying("agent:1")(source))
+	source.sync()
+	source.native().expect("mirror/agent:1", 1)
+	source.patch("{spec: {template: {spec: {hostname: a}}}}")
+	source.expectImages("mirror/agent:1")
+}
+
+func testUpgradeOfDetachedSource(_ *testing.T, source daemonSetRef) {
+	source = source.in("demo")
+	source.native().patch("{metadata: {labels: {" + projectionPrefix + "source-uid: null}}}")
+	source.awaitProblem("NameConflict", "")
+	source.patch(adoptPatch)
+	source.awaitRollout()
+	source.native().expect("mirror/agent:1", 1) // the rules for a creation have made the same template again
 }
 
 // injectWithMarker recognizes its earlier work by an annotation of the DaemonSet.
