@@ -143,7 +143,9 @@ type application struct {
 	fixture string
 	// serverSide selects server-side apply, and the server-side diff that the manual requires with it.
 	serverSide bool
-	pruneLast  bool
+	// mutated selects only that diff, which the manual also requires behind an injector.
+	mutated   bool
+	pruneLast bool
 }
 
 // deploy commits the DaemonSets with an image, or their removal if it is empty, and points their Applications at that commit.
@@ -165,9 +167,9 @@ func (a *argoCD) deploy(image string, apps ...application) {
 	for _, app := range apps {
 		app.do(call{method: http.MethodPatch, path: argoAPI + "applications/" + app.name + "?fieldManager=test&force=true", contentType: applyPatch,
 			body: fmt.Sprintf(`{apiVersion: argoproj.io/v1alpha1, kind: Application,
-			metadata: {name: %[1]s, annotations: {argocd.argoproj.io/compare-options: ServerSideDiff=%[5]t}}, spec: {project: default,
+			metadata: {name: %[1]s, annotations: {argocd.argoproj.io/compare-options: ServerSideDiff=%[7]t}}, spec: {project: default,
 			source: {repoURL: "file://%[2]s", path: %[1]s, targetRevision: %[3]q}, destination: {name: in-cluster, namespace: %[4]s},
 			syncPolicy: {automated: {prune: true}, syncOptions: [ServerSideApply=%[5]t, PruneLast=%[6]t]}}}`,
-				app.name, a.repository, revision, app.namespace, app.serverSide, app.pruneLast)})
+				app.name, a.repository, revision, app.namespace, app.serverSide, app.pruneLast, app.serverSide || app.mutated)})
 	}
 }

@@ -29,15 +29,20 @@ func TestArgoCD(t *testing.T) {
 	c.serve(t, enableProjection)
 	c.startControllers(t)
 	argo.configure()
-	c.source(t, "defaults").in("demo").addMutator("injector.example.com", injectSidecar)
+	c.source(t, "mutated").in("demo").addMutator("injector.example.com", injectSidecar)
 
 	var apps []application
 	for i, app := range []application{
 		{fixture: "empty-values"}, {fixture: "empty-values", serverSide: true},
 		{fixture: "defaults"}, {fixture: "defaults", serverSide: true},
 		{fixture: "on-delete"},
+		{fixture: "defaults", mutated: true}, {fixture: "defaults", mutated: true, serverSide: true},
 	} {
-		for _, d := range c.source(t, fmt.Sprint(app.fixture, "-", i)).in("demo").twins() {
+		name := fmt.Sprint(app.fixture, "-", i)
+		if app.mutated {
+			name = "mutated-" + name
+		}
+		for _, d := range c.source(t, name).in("demo").twins() {
 			app.daemonSetRef = d
 			apps = append(apps, app)
 		}
