@@ -197,3 +197,19 @@ func TestAggregatedFlagErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestAggregatedExemptsWebhooks(t *testing.T) {
+	c := start(t, &envtest.Environment{
+		Kinds: allkinds.Kinds{Aggregated: true}, Args: []string{"--daemonset-namespaces=default", "--daemonset-exempt-webhooks=exempt.example.com"},
+	})
+	// Both webhooks fail, and select only the author's request, which lacks the copy's label.
+	webhook := func(name string) string {
+		return "{name: " + name + `.example.com, admissionReviewVersions: [v1], sideEffects: None, clientConfig: {url: "https://127.0.0.1:1"},
+			objectSelector: {matchExpressions: [{key: projection.pinnace.dev/source-uid, operator: DoesNotExist}]},
+			matchConditions: [{name: named, expression: "request.name == '` + name + `'"}],
+			rules: [{apiGroups: [apps], apiVersions: [v1], resources: [daemonsets], operations: [CREATE]}]}`
+	}
+	c.must("POST", webhookConfigurations, "{metadata: {name: a}, webhooks: ["+webhook("exempt")+", "+webhook("probe")+"]}")
+	c.await("POST", renamedDaemonSets+"?dryRun=All", workload("probe", ""), "probe.example.com")
+	c.must("POST", renamedDaemonSets, workload("exempt", ""))
+}

@@ -83,6 +83,7 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&o.hostsAggregated, "aggregated", o.hostsAggregated, "")
 	flags.StringVar(&o.aggregated.GroupSuffix, "api-group-suffix", "", "")
 	flags.StringSliceVar(&o.aggregated.DaemonSetNamespaces, "daemonset-namespaces", nil, "")
+	flags.StringSliceVar(&o.aggregated.DaemonSetExemptWebhooks, "daemonset-exempt-webhooks", nil, "")
 	flags.Var(&o.runtimeConfig, "runtime-config", "")
 	flags.StringVar(&o.serviceRanges, "service-cluster-ip-range", "", "")
 	flags.Var(&o.nodePorts, "service-node-port-range", "")

@@ -65,7 +65,7 @@ func pairs() map[string]pair {
 		"unprivileged": {flags: "allow-privileged=false", quiet: true, check: func(c client) {
 			c.want("POST", renamedDaemonSets, privileged, "disallowed by cluster policy")
 		}},
-		"suffix":         {flags: "api-group-suffix=other.example daemonset-namespaces=default", suffix: "other.example"},
+		"suffix":         {flags: "api-group-suffix=other.example daemonset-namespaces=default daemonset-exempt-webhooks=a.example", suffix: "other.example"},
 		"nodes":          {flags: "simulated-nodes=2 daemonset-namespaces=default", onlyIn: []string{"package", "envtest"}},
 		"cluster":        {flags: "strict-references=false assume-helm-tests=true skip-service-webhooks=true daemonset-namespaces=default", onlyIn: []string{"test-cluster"}},
 		"no-controllers": {flags: "controllers= daemonset-namespaces=default"},

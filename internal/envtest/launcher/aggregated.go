@@ -58,6 +58,7 @@ func (p InProcess) aggregatedOptions() (options.CompletedOptions, error) {
 	o.Cluster.Kubeconfig = filepath.Join(o.DataDir, hostContext+".kubeconfig")
 	o.Cluster.GroupSuffix = cmp.Or(settings.GroupSuffix, ChartSuffix)
 	o.DaemonSetNamespaces = settings.DaemonSetNamespaces
+	o.DaemonSetExemptWebhooks = settings.DaemonSetExemptWebhooks
 	o.SecureServing.BindAddress = net.IPv4(127, 0, 0, 1)
 	o.SecureServing.BindPort = 0
 	o.Test.Etcd = testsettings.Etcd{NoFsync: p.Options.Test.Etcd.NoFsync, ImmediateProgress: true}

@@ -66,8 +66,9 @@ type Options interface {
 // Aggregated holds the settings of a server that runs behind the test server, as the chart's does behind kube-apiserver.
 type Aggregated struct {
 	// GroupSuffix is empty for the default.
-	GroupSuffix         string
-	DaemonSetNamespaces []string
+	GroupSuffix             string
+	DaemonSetNamespaces     []string
+	DaemonSetExemptWebhooks []string
 	// Resolve waits for the server, and returns its address. It returns nil for another Service, or if the server does not start.
 	Resolve func(namespace, service string) *url.URL
 	// Webhooks is set by the host, before it starts.
