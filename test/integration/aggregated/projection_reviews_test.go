@@ -122,6 +122,9 @@ func compareReviews(t *testing.T, source daemonSetRef, random *rand.Rand) {
 	for step := range 25 * *twinRounds {
 		user := []*rest.Config{source.cluster.admin, source.cluster.developer}[random.IntN(2)]
 		request := randomRequest(random)
+		if strings.Contains(request(source).body, "agent:latest") {
+			user = source.cluster.admin // if two policies refuse a request, kube-apiserver reports either
+		}
 		var codes [2]int
 		var reviews [2][]review
 		for i, d := range twins {

@@ -255,7 +255,7 @@ func TestProcessVersion(t *testing.T) {
 	t.Parallel()
 	out, err := exec.Command(ts.Binary(t), "version").Output()
 	require.NoError(t, err)
-	want := regexp.MustCompile(`^pinnace +\S+\nkubernetes +v1\.37\.3\netcd +v3\.7\.5\ngo +go1\.\S+ \S+/\S+\n$`)
+	want := regexp.MustCompile(`^pinnace +\S+\nkubernetes +v1\.37\.4\netcd +v3\.7\.5\ngo +go1\.\S+ \S+/\S+\n$`)
 	if !want.Match(out) {
 		t.Errorf("got %s", out)
 	}
