@@ -26,8 +26,8 @@ import (
 const (
 	podSpecPath  = "spec.template.spec"
 	repeatAdvice = "Mutating rules for daemonsets.apps run for the author, and again when Pinnace writes the native DaemonSet. " +
-		"Make the rule idempotent, or let it skip Pinnace's service account. If it ignores the user, you can instead list it in " +
-		"--daemonset-exempt-webhooks, or the chart's daemonSetExemptWebhooks"
+		"Make the rule that sets this field idempotent, or let it skip Pinnace's service account. If it ignores the user, you can instead list it in " +
+		"--daemonset-exempt-webhooks, or the chart's daemonSetExemptWebhooks; see docs/operations/daemonsets.md#what-the-rules-need"
 )
 
 // checkHostMutation refuses a write if the host's pass has repeated or overwritten what the author's pass wants in the pod spec.
