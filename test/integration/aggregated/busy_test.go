@@ -75,8 +75,9 @@ func (c *busyCluster) wantServing(t *testing.T, daemonSet string) {
 }
 
 func (c *busyCluster) testInstall(t *testing.T) {
+	// The chart runs this build here, but grants only the permissions of its own release.
 	c.helm(t, "install", "pinnace", releasedChart, "--set=etcd.external.servers={"+c.etcd.EtcdEndpoint()+"},etcd.external.clientSecret=",
-		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s}")
+		"--set=daemonSetNamespaces={agents,recreated},extraArgs={--shutdown-delay-duration=2s,--disable-admission-plugins=ResourceQuota}")
 	c.awaitServing(t)
 	c.wantServing(t, "installed")
 }
@@ -179,7 +180,8 @@ func (c *busyCluster) testRecreatedNamespace(t *testing.T) {
 	abandoned.remove()
 
 	// A write is not a request to start it.
-	unwanted.patch("{metadata: {labels: {a: b}}}")
+	unwanted.expectError(c.config, unwanted.imageCall("agent:2"), http.StatusForbidden, keepAnnotation)
+	unwanted.patch("{metadata: {annotations: {argocd.argoproj.io/tracking-id: a}}}")
 	unwanted.resync()
 	unwanted.awaitProblem("OutlivedNamespace", "")
 	unwanted.remove()
