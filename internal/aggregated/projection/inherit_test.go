@@ -42,7 +42,11 @@ func TestRebase(t *testing.T) {
 }
 
 func TestRebaseKeepsPortsOfOneNumber(t *testing.T) {
-	const tcp, udp, injected = "{containerPort: 53, protocol: TCP}", "{containerPort: 53, protocol: UDP}", "{containerPort: 9090}"
+	const (
+		tcp      = "{containerPort: 53, protocol: TCP}"
+		udp      = "{containerPort: 53, protocol: UDP}"
+		injected = "{containerPort: 9090}"
+	)
 	spec := func(ports ...string) appsv1.DaemonSetSpec {
 		return withPodSpec(t, "containers: [{name: dns, ports: ["+strings.Join(ports, ",")+"]}]").Spec
 	}
