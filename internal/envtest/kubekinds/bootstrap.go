@@ -161,7 +161,8 @@ func (k *kinds) newServiceStep() (func(context.Context) error, error) {
 			return err
 		}
 		for _, allocator := range k.addresses {
-			if allocator.Free() == 0 && allocator.Used() == 0 {
+			// After a restart, it can count the stored addresses before it has a range. Free is negative then.
+			if used := allocator.Used(); used+allocator.Free() <= 0 {
 				return errors.New("the allocator of addresses has not seen a ServiceCIDR for --service-cluster-ip-range")
 			}
 		}
