@@ -107,6 +107,9 @@ func requestOwnNames(sh *shell) {
 	follow(sh, nameHeading, 1)
 	sh.expect(`openssl verify -CAfile cart-ca.crt -purpose sslserver -verify_hostname cart.shop.svc cart.crt`, "cart.crt: OK")
 	sh.run(`pinnace certificate renew cart --force --timeout=1m` + asTeam)
+	if leaked := follow(sh, nameHeading, 4); !strings.Contains(leaked, "also revoked") || !strings.Contains(leaked, "for a new key") {
+		sh.Errorf("the steps for a leaked key leave a certificate or the key in use:\n%s", leaked)
+	}
 	sh.run(`kubectl create clusterrolebinding api --clusterrole=pinnace:certificate-requester --serviceaccount=shop:api`)
 	sh.run(`pinnace certificate request account --dns=db.shop.svc,db.shop.svc.cluster.local --timeout=1m` + asAccount)
 	for name, flags := range map[string]string{

@@ -45,9 +45,10 @@ recorded for the same native CSR, it is revoked too.
 HOST is a DNS name. The command lists every unrevoked certificate that has exactly
 that name, and asks before it revokes them. Write a name without a dot as dns/NAME.
 
-If the certificate renews itself, its earlier and later renewals are revoked as
-well. If it is a login, the tokens and ACME credentials that its user has created
-stop working, and the command names them. The reason superseded does neither.
+Earlier certificates with the same key and names are revoked as well, and so are
+all renewals of one that renews itself. If it is a login, the tokens and ACME
+credentials that its user has created stop working, and the command names them.
+The reason superseded does none of this.
 
 A standalone server rejects the certificate from then on, its other replicas
 within 10 seconds, and the CA lists it in its CRL. Other programs notice only if

@@ -237,7 +237,7 @@ func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
 func (x *Index) WithName(
 	ctx context.Context, subject string, sans []string, limit int,
 ) ([]*pkiv1alpha1.IssuedCertificate, error) {
-	return x.findSome(ctx, limit, namesOf(subject, sans)...)
+	return x.findSome(ctx, limit, nil, namesOf(subject, sans)...)
 }
 
 // WithKey returns the records that have a certificate's key.
@@ -276,12 +276,12 @@ func (x *Index) awaitLoaded(ctx context.Context) error {
 // find returns the records that have one of the properties, in order of name. It misses none that was stored before the
 // call, and so waits while the index loads. It warns the user about records that cannot be read.
 func (x *Index) find(ctx context.Context, wanted ...property) ([]*pkiv1alpha1.IssuedCertificate, error) {
-	return x.findSome(ctx, math.MaxInt, wanted...)
+	return x.findSome(ctx, math.MaxInt, nil, wanted...)
 }
 
-// findSome is like find, but reads at most limit records.
+// findSome is like find, but reads at most limit records, and none that skip, which may be nil, selects by name.
 func (x *Index) findSome(
-	ctx context.Context, limit int, wanted ...property,
+	ctx context.Context, limit int, skip func(name string) bool, wanted ...property,
 ) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
 	for {
 		if err := cmp.Or(x.waitListed(ctx), x.sync(ctx)); err != nil {
@@ -300,6 +300,9 @@ func (x *Index) findSome(
 	}
 	x.mu.RUnlock()
 	for _, name := range sets.List(names)[:min(len(names), limit)] {
+		if skip != nil && skip(name) {
+			continue
+		}
 		switch record, err := x.records.API.Get(ctx, name, metav1.GetOptions{}); {
 		case apierrors.IsNotFound(err):
 		case IsUnreadable(err) && suspects.Has(name):

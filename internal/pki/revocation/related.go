@@ -25,7 +25,7 @@ const (
 
 // revokeRelated revokes the other certificates of the target's key and series. It finishes even if the request does not.
 func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alpha1.RevocationReason) error {
-	if reason != pkiv1alpha1.ReasonKeyCompromise && len(c.origins) == 0 {
+	if reason == pkiv1alpha1.ReasonSuperseded && len(c.origins) == 0 {
 		c.config.warnAboutValidRenewals(ctx, t.record)
 		return nil
 	}
@@ -34,11 +34,13 @@ func (c *creation) revokeRelated(ctx context.Context, t target, reason pkiv1alph
 		defer cancel()
 		if reason == pkiv1alpha1.ReasonKeyCompromise {
 			keyErr = c.revokeKey(ctx, t)
-			if keyErr != nil && !apierrors.IsForbidden(keyErr) {
-				return keyErr
-			}
 			// Renewals for other keys are not known to be compromised.
 			reason = pkiv1alpha1.ReasonPrivilegeWithdrawn
+		} else {
+			keyErr = c.revokePredecessors(ctx, t, reason)
+		}
+		if keyErr != nil && !apierrors.IsForbidden(keyErr) {
+			return keyErr
 		}
 		return cmp.Or(c.revokeRenewals(ctx, reason), keyErr)
 	}
