@@ -45,6 +45,8 @@ spec:
         - --etcd-quota-bytes=3221225472
         - --bind-address=0.0.0.0
         - --serving-names=pinnace.pinnace-standalone.svc
+        # The built-in signers. An overlay can append the flag again, with a file.
+        - --signers-config=
         env:
         # The default --data-dir of commands that are run with "kubectl exec".
         - name: PINNACE_DATA_DIR

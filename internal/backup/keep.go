@@ -35,6 +35,7 @@ func describeKept(revoked, recorded int) string {
 // the restored data is moved into place, so that no server starts without them. It is safe to run again after a crash.
 type trustMerger struct {
 	restored string
+	backup   stagedBackup
 	// revivesRenewals is true if the backup has the record of a certificate that could not renew itself before the restore.
 	revivesRenewals bool
 	CarriedOver
@@ -54,6 +55,12 @@ func (m *trustMerger) warnf(format string, args ...any) {
 func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, error) {
 	m := &trustMerger{restored: restored}
 	restoresKeys, restoresDatabase := datadir.Exists(filepath.Join(restored, datadir.PKIDir)), datadir.HasDatabase(restored)
+	if restoresDatabase {
+		var err error
+		if m.backup, err = readStaged(filepath.Join(restored, datadir.EtcdDir)); err != nil {
+			return CarriedOver{}, fmt.Errorf("reading the restored database: %w", err)
+		}
+	}
 	needKeys, needDatabase := restoresKeys, restoresDatabase
 	var current string // dataDir, if it has all revocations
 	// Also search the directories that earlier restores moved aside, because dataDir may be incomplete or from another server.
@@ -80,14 +87,10 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 			}
 		}
 		// Warn now, even though a later iteration may find keys that an earlier restore moved aside. Those keys may be outdated.
-		if source == dataDir && needKeys {
-			m.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
-				`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)
+		if source == dataDir && !m.backup.Final {
+			m.warnAboutLosses(needKeys, needDatabase)
 		}
-		if source == dataDir && needDatabase {
-			m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
-				`was replaced. Revoke them again. Machines that enrolled or changed their key after the backup need a new token`)
-		} else if source == dataDir {
+		if source == dataDir && !needDatabase {
 			current = dataDir
 		}
 	}
@@ -101,6 +104,18 @@ func keepTrust(ctx context.Context, dataDir, restored string) (CarriedOver, erro
 		}
 	}
 	return m.CarriedOver, context.Cause(ctx)
+}
+
+func (m *trustMerger) warnAboutLosses(keys, database bool) {
+	if keys {
+		m.warnf(`CA keys that were retired or replaced after the backup may be trusted again, and newer keys may be missing, because no ` +
+			`readable data of this server was replaced. Check "pinnace ca list", and retire or replace those keys again`)
+	}
+	if database {
+		m.warnf(`certificates that were revoked after the backup may be valid again, because no complete database of this server ` +
+			`was replaced. Revoke them again. Machines that enrolled or changed their key after the backup need a new token. ` +
+			`RBAC is rolled back too, so repeat any removal of access`)
+	}
 }
 
 // replacedDirs returns the directories into which earlier restores moved the old data, newest first.

@@ -107,7 +107,7 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 	if err != nil {
 		return false, err
 	}
-	added, newKeys := map[string]int{}, map[string]bool{}
+	added, newKeys, unarchived := map[string]int{}, map[string]bool{}, map[string]*mvccpb.KeyValue{}
 	damage := dbfile.Read(sourceDir, isKept, func(kv *mvccpb.KeyValue) {
 		key, encryptionKey := string(kv.Key), string(encryptedValue.Find(kv.Value))
 		resource, previous := resourceOf(key), archived[key]
@@ -132,6 +132,7 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 		writer.Put(key, append([]byte{}, kv.Value...), previous)
 		if previous == nil {
 			added[resource]++
+			unarchived[key] = &mvccpb.KeyValue{}
 		}
 		if encryptionKey != "" && !archivedKeys[encryptionKey] {
 			newKeys[encryptionKey] = true
@@ -158,5 +159,8 @@ func (m *trustMerger) keepObjects(sourceDataDir string, cas caComparison) (compl
 	if err := writer.Close(); err != nil || damage != nil || !sameDatabase {
 		return false, err
 	}
-	return true, m.checkReturningRecords(archived)
+	if m.backup.Final {
+		return true, m.checkReturningRecords("final backup", unarchived)
+	}
+	return true, m.checkReturningRecords("replaced database", archived)
 }

@@ -19,8 +19,10 @@ import (
 	"time"
 
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/etcd/dbfile"
 	"github.com/pinnace-io/pinnace/internal/etcd/preflight"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 )
 
 // Restorer restores a data directory. It changes no existing data until the new data is complete and etcd has opened it.
@@ -30,7 +32,9 @@ type Restorer struct {
 	Overwrite bool
 	// OnRestart only prepares the restore, which the server applies at its next startup. The server does not have to be stopped.
 	OnRestart bool
-	Progress  Progress
+	// Final says that the backup is the last state of its server, so that no revocation is lost.
+	Final    bool
+	Progress Progress
 }
 
 // Result describes a restore.
@@ -134,8 +138,11 @@ func (r Restorer) restore(ctx context.Context, fillStagingDir func() (Contents, 
 		result.CarriedOver, result.Replaced, err = commit(ctx, r.DataDir, stagingDir)
 		return result, err
 	}
-	if isOtherServer(ctx, r.DataDir, r.staged(".")) {
-		result.Warnings = []string{"the backup is from another server, so what that server revoked or retired after the backup may be trusted again"}
+	if !r.Final && isOtherServer(ctx, r.DataDir, r.staged(".")) {
+		result.Warnings = []string{
+			"the backup is from another server, so what that server revoked or retired after the backup may be trusted again",
+			"logins will be on hold: " + rollback.LoginsNotice,
+		}
 	}
 	if err := errors.Join(syncTree(r.staged(".")), context.Cause(ctx)); err != nil {
 		return Result{}, err
@@ -190,7 +197,11 @@ func (r Restorer) buildDatabase(ctx context.Context, backedUp time.Time) (int64,
 		return 0, err
 	}
 	r.Progress.printf("Bumping the revision")
-	return renumberBackup(ctx, dir, backedUp)
+	revision, err := dbfile.LastRevision(dir)
+	if err != nil {
+		return 0, err
+	}
+	return renumberBackup(ctx, dir, stagedBackup{CreatedAt: backedUp, Revision: revision, Final: r.Final})
 }
 
 func syncTree(dir string) error {

@@ -9,13 +9,19 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
+	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
+	"github.com/pinnace-io/pinnace/internal/pki/signersflag"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -24,6 +30,21 @@ type configClock struct{ config *Config }
 
 func (c configClock) Now() time.Time                  { return c.config.Clock.Now() }
 func (c configClock) Since(t time.Time) time.Duration { return c.config.Clock.Since(t) }
+
+// checkSignersFlag is for standalone mode, because an aggregated server without the file has no signers.
+func (c *Config) checkSignersFlag(ctx context.Context, hold rollback.Hold) error {
+	o := c.options
+	if o.Cluster != nil || o.Test.IgnoreLosses || !slices.ContainsFunc([]string{approver.Name, signer.Name, cleaner.Name}, o.RunsController) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, o.ServerRun.RequestTimeout)
+	defer cancel()
+	record := signersflag.Record{KV: hold.KV, StatePrefix: hold.Prefix, EtcdPrefix: o.Etcd.StorageConfig.Prefix}
+	if o.SignersConfigFile == "" && !o.Certificates.SignersConfigSet {
+		return record.Check(ctx)
+	}
+	return record.Save(ctx, o.SignersConfigFile)
+}
 
 func (c *Config) applyCertificateServices(ctx context.Context) error {
 	o := c.options.Certificates
@@ -53,6 +74,9 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := c.checkSignersFlag(ctx, hold); err != nil {
+		return err
+	}
 	if err := c.openSteadyClock(ctx, hold); err != nil {
 		return err
 	}
@@ -76,6 +100,9 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 		Rollback:          c.rollback,
 	})
 	if err != nil {
+		return err
+	}
+	if err := c.guardLogins(ctx, hold); err != nil {
 		return err
 	}
 	c.postStartHooks = append(c.postStartHooks, postStartHook{"load-certificate-revocations", c.certificates.PostStartHook})

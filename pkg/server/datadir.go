@@ -63,8 +63,8 @@ func (c *Config) applyBackup(ctx context.Context, o options.Backup) {
 }
 
 // Renumber bumps the revision of a data directory that was restored from a backup, which forces clients to relist. It
-// also removes the enrollment and bootstrap tokens, and puts self-renewal on hold. No server may be using the
-// directory. See [etcd.Renumber].
+// also removes the enrollment and bootstrap tokens, and puts self-renewal and logins on hold. No server may be using
+// the directory. See [etcd.Renumber].
 func Renumber(ctx context.Context, dataDir string) (revision int64, err error) {
 	dir := filepath.Join(dataDir, etcdDir)
 	if _, err := os.Stat(dir); err != nil {

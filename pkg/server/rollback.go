@@ -14,10 +14,13 @@ import (
 )
 
 func (c *Config) hold() rollback.Hold {
-	if c.options.Embedded() {
-		return rollback.Hold{KV: c.backend.KV()}
+	o := c.options
+	// A test server signs its users' certificates without records.
+	hold := rollback.Hold{KV: c.backend.KV(), WithLogins: o.Cluster == nil && !o.Test.IgnoreLosses}
+	if !o.Embedded() {
+		hold.Prefix = c.statePrefix()
 	}
-	return rollback.Hold{KV: c.backend.KV(), Prefix: c.statePrefix()}
+	return hold
 }
 
 // openHold returns the hold that a restore puts on grants. It begins one if external etcd was restored.
@@ -32,6 +35,17 @@ func (c *Config) openHold(ctx context.Context) (rollback.Hold, error) {
 		hold.Announce(ctx)
 	}
 	return hold, nil
+}
+
+func (c *Config) guardLogins(ctx context.Context, hold rollback.Hold) error {
+	if !hold.WithLogins {
+		return nil
+	}
+	poll, err := c.certificates.GuardLogins(ctx, c.pki)
+	if !c.options.Embedded() {
+		c.servingTasks = append(c.servingTasks, poll)
+	}
+	return err
 }
 
 // openSteadyClock stores its time beside the hold.

@@ -53,7 +53,7 @@ func (f *installationFlags) validate(flags *pflag.FlagSet) error {
 	if _, err := parseService(f.service); err != nil {
 		return usageError{err}
 	}
-	for _, name := range []string{"data-dir", "on-restart", "cancel", "from-db"} {
+	for _, name := range []string{"data-dir", "on-restart", "cancel", "from-db", "final"} {
 		if flags.Changed(name) {
 			return usageError{fmt.Errorf("--%s cannot be combined with --service", name)}
 		}

@@ -26,7 +26,8 @@ older versions, so these clients would miss changes. After the bump they receive
 system clock must be correct.
 
 The data lacks everything that happened after the copy. The command therefore
-removes all enrollment and bootstrap tokens, and puts self-renewal on hold until
+removes all enrollment and bootstrap tokens, and the server gets a new
+admin.kubeconfig. Other client certificates can neither log in nor renew until
 you run "pinnace certificate resume-renewals".`,
 		Example: "  pinnace bump-revision --data-dir=./data",
 		Args:    noArgs,
@@ -40,6 +41,7 @@ you run "pinnace certificate resume-renewals".`,
 			cmd.PrintErrln("warning: certificates that were revoked after the copy are valid again, and CA keys " +
 				`that were retired or replaced are trusted again. Check "pinnace ca list"`)
 			cmd.PrintErrf("warning: self-renewal is on hold. Start the server, %s\n", rollback.Remedy)
+			cmd.PrintErrf("warning: logins are on hold too: %s\n", rollback.LoginsNotice)
 			return nil
 		},
 	}

@@ -22,14 +22,15 @@ import (
 func newCertificateResumeRenewals(o Options) *cobra.Command {
 	return newClientCommand(o, &cobra.Command{
 		Use:   "resume-renewals",
-		Short: "End the hold that a restore has put on self-renewal",
-		Long: `Let the certificates from before a restore renew themselves again. A restore
-that may have lost revocations puts their self-renewal on hold, and suspends
-ACME credentials. This lifts only that cause, and changes no creator. The command
-names the credentials that it resumes, and what stays suspended.
+		Short: "End the hold that a restore has put on logins and self-renewal",
+		Long: `Let the certificates from before a restore log in and renew themselves again. A
+restore that may have lost revocations puts them on hold, and suspends ACME
+credentials. This lifts only that cause, and changes no creator. The command
+names the credentials that it resumes, and what stays suspended. Earlier copies
+of admin.kubeconfig stay refused: use the one in the data directory.
 
 First repeat the revocations that were made after the backup. Otherwise whoever
-has the key of such a certificate can renew it again.`,
+has the key of such a certificate can use and renew it again.`,
 		Example: "  pinnace certificate resume-renewals",
 		Args:    noArgs,
 	}, time.Minute, resumeRenewals)
@@ -85,7 +86,7 @@ func (r *resumeResult) endHold(ctx context.Context, c *clientCommand, client *ca
 	switch {
 	case c.json:
 	case held:
-		c.printLine("Certificates from before the restore can renew themselves again.")
+		c.printLine("Certificates from before the restore can renew themselves again, and log in.")
 	default:
 		c.printLine("Self-renewal is not on hold.")
 	}

@@ -40,8 +40,10 @@ installation, restarts its replicas, and waits until the API is available. If
 it is interrupted, the replicas wait until you run it again.
 
 What the replaced data has revoked or retired stays so, and its newer CA keys
-and certificate records are kept. If that data is lost, self-renewal is on hold
-until you run "pinnace certificate resume-renewals".`,
+and certificate records are kept. RBAC is rolled back. If that data is lost, a
+standalone server gets a new admin.kubeconfig, and other client certificates can
+neither log in nor renew until you run "pinnace certificate resume-renewals".
+To move a server without that, back it up once it has stopped, and pass --final.`,
 		Example: `  pinnace restore pinnace.tar.gz --data-dir=./data
   pinnace restore pinnace.tar.gz --service=pinnace-system/pinnace --overwrite
   pinnace restore pinnace.tar.gz --dry-run`,
@@ -55,6 +57,8 @@ until you run "pinnace certificate resume-renewals".`,
 	flags.BoolVar(&o.OnRestart, "on-restart", false, "Prepare the restore while the server runs. Its next startup applies it.")
 	flags.BoolVar(&o.cancel, "cancel", false, "Discard the restore that --on-restart prepared. Takes no FILE.")
 	flags.BoolVar(&o.fromDB, "from-db", false, "FILE is an etcd snapshot or a member/snap/db file. Restores only the database.")
+	flags.BoolVar(&o.Final, "final", false,
+		"FILE is the last state of a server that has stopped for good, as in a move. Logins and renewals are not put on hold.")
 	o.cluster.add(flags)
 	flags.BoolVar(&o.keysFromBackup, "keys-from-backup", false, "With --service: use the backup's keys even if they have been retired or replaced since.")
 	return command
@@ -66,7 +70,7 @@ func (o *restoreOptions) validate(cmd *cobra.Command, args []string) error {
 		return err
 	case o.DataDir == "":
 		return usageError{errors.New("--data-dir must not be empty")}
-	case o.cancel && (len(args) > 0 || o.dryRun || o.fromDB || o.OnRestart || o.Overwrite):
+	case o.cancel && (len(args) > 0 || o.dryRun || o.fromDB || o.OnRestart || o.Overwrite || o.Final):
 		return usageError{errors.New("--cancel can be combined only with --data-dir")}
 	case o.cancel:
 		return nil

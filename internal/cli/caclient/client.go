@@ -63,7 +63,7 @@ func New(ctx context.Context, config *rest.Config, csrGroup string, report Repor
 	var list metav1.APIGroupList
 	if err := api.RESTClient().Get().AbsPath("/apis").Do(ctx).Into(&list); err != nil {
 		if apierrors.IsUnauthorized(err) {
-			return nil, fmt.Errorf("%s rejected your credentials, which may be expired or revoked: %w", config.Host, err)
+			return nil, fmt.Errorf("%s rejected your credentials, which may be expired or revoked, or from before a restore: %w", config.Host, err)
 		}
 		return nil, fmt.Errorf("connecting to %s: %w", config.Host, err)
 	}

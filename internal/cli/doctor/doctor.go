@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -193,7 +194,12 @@ func hasAPIServices(ctx context.Context, insp *inspection) bool {
 func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var version struct{ GitVersion string }
 	response, err := insp.read(ctx, "/version", &version)
-	if err != nil {
+	if apierrors.IsUnauthorized(err) {
+		return []Finding{{
+			Status: Problem, Message: "the API server rejects your credentials: " + err.Error(),
+			Remedy: "they may be expired or revoked. If a standalone server was restored, " + rollback.LoginsNotice,
+		}}, nil
+	} else if err != nil {
 		return []Finding{{
 			Status: Problem, Message: "cannot reach the API server: " + err.Error(),
 			Remedy: "check that it is running, and that the kubeconfig's context names it",

@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -30,7 +31,7 @@ func grants(ctx context.Context, insp *inspection) ([]Finding, error) {
 	return grantFindings(grantstate.ReportCredentials(list.Items)), nil
 }
 
-// standaloneGrants also reports tokens, and the hold on self-renewal.
+// standaloneGrants also reports tokens, and the holds on self-renewal and logins.
 func standaloneGrants(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var report grantstate.Report
 	if _, err := insp.read(ctx, grantstate.ReportPath, &report); err != nil {
@@ -45,6 +46,12 @@ func standaloneGrants(ctx context.Context, insp *inspection) ([]Finding, error) 
 func grantFindings(report grantstate.Report) (out []Finding) {
 	if report.Hold != "" {
 		out = append(out, Finding{Status: Problem, Message: report.Hold, Command: "pinnace certificate resume-renewals"})
+	}
+	if report.LoginsHeld {
+		out = append(out, Finding{
+			Status: Problem, Message: "logins are on hold: " + rollback.LoginsNotice,
+			Remedy: "first repeat the revocations that were made after the backup", Command: "pinnace certificate resume-renewals",
+		})
 	}
 	for _, group := range report.Stopped() {
 		finding := Finding{

@@ -37,9 +37,7 @@ func Read(dir string, match func(key string) bool, visit func(*mvccpb.KeyValue))
 	path := etcddatadir.ToBackendFileName(dir)
 	var applied uint64
 	dbErr := view(path, func(tx *bbolt.Tx) error {
-		if index := tx.Bucket(schema.Meta.Name()).Get(schema.MetaConsistentIndexKeyName); len(index) == 8 {
-			applied = binary.BigEndian.Uint64(index)
-		}
+		applied = appliedIndex(tx)
 		return nil
 	})
 	logged := map[string][]loggedWrite{}
@@ -80,6 +78,36 @@ func LastRevision(dir string) (revision int64, _ error) {
 		return nil
 	})
 	return revision, err
+}
+
+// RevisionBound returns a revision that the data directory of a stopped etcd has not passed. It counts each request that is only in
+// the write-ahead log as a write.
+func RevisionBound(dir string) (int64, error) {
+	revision, err := LastRevision(dir)
+	if err != nil {
+		return 0, err
+	}
+	var applied uint64
+	err = view(etcddatadir.ToBackendFileName(dir), func(tx *bbolt.Tx) error {
+		applied = appliedIndex(tx)
+		// A compaction can remove the last write, if that was a deletion.
+		if compacted := tx.Bucket(schema.Meta.Name()).Get(schema.ScheduledCompactKeyName); compacted != nil {
+			revision = max(revision, mvcc.BytesToRev(compacted).Main)
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	err = preflight.ReadLog(dir, applied, func(*etcdserverpb.InternalRaftRequest) { revision++ })
+	return max(revision, 1), err // an empty etcd has revision 1
+}
+
+func appliedIndex(tx *bbolt.Tx) uint64 {
+	if index := tx.Bucket(schema.Meta.Name()).Get(schema.MetaConsistentIndexKeyName); len(index) == 8 {
+		return binary.BigEndian.Uint64(index)
+	}
+	return 0
 }
 
 // loggedWrite is an API server transaction from the write-ahead log. It writes one key if that key has the expected revision.

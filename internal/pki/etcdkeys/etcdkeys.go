@@ -38,3 +38,6 @@ func Resource(key string) string {
 	}
 	return ""
 }
+
+// SignersFile records a standalone server's last --signers-config. It has the same prefix as the hold of a restore.
+const SignersFile = "signers.pinnace.dev/file"

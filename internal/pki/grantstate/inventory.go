@@ -16,6 +16,7 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
+	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -31,6 +32,8 @@ type Inventory struct {
 	*Server
 	// Listers must be complete before the server starts.
 	Listers []Lister
+	// Logins is nil unless a restore puts the server's logins on hold.
+	Logins *rollback.LoginGuard
 }
 
 func (i *Inventory) list(ctx context.Context) (view View, all []Grant, err error) {
@@ -98,6 +101,9 @@ func (i *Inventory) Filter(next http.Handler) http.Handler {
 			return
 		}
 		report, err := i.report(r.Context())
+		if err == nil {
+			report.LoginsHeld, err = i.Logins.Held(r.Context())
+		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return

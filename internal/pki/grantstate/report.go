@@ -21,8 +21,10 @@ const maxNames = 50
 // Report has the states that no API object shows, together with those that one does.
 type Report struct {
 	// Hold describes the hold on self-renewal, if there is one.
-	Hold   string          `json:"hold,omitempty"`
-	Grants []ReportedGrant `json:"grants"`
+	Hold string `json:"hold,omitempty"`
+	// LoginsHeld is true while client certificates from before a restore are refused.
+	LoginsHeld bool            `json:"loginsHeld,omitempty"`
+	Grants     []ReportedGrant `json:"grants"`
 }
 
 // ReportedGrant is a token, an ACME credential, or a suspended certificate.

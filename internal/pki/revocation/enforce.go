@@ -45,6 +45,8 @@ type Enforcer struct {
 	FindRecord func(context.Context, *x509.Certificate) (*pkiv1alpha1.IssuedCertificate, error)
 	// IsOwn, if set, reports whether one of the server's CAs has signed a certificate.
 	IsOwn func(*x509.Certificate) bool
+	// CheckRestore fails for a chain whose revocation a restore may have lost.
+	CheckRestore func(ctx context.Context, chain []*x509.Certificate) error
 
 	mirror *Mirror
 	// origins caches a recordedOrigin by the certificate's hash.
@@ -74,6 +76,7 @@ type openWatch struct {
 // NewEnforcer returns an Enforcer. The caller must install Authenticator and Filter, and start Run.
 func NewEnforcer(mirror *Mirror, clientCAs dynamiccertificates.CAContentProvider) *Enforcer {
 	e := &Enforcer{mirror: mirror, origins: lru.New(maxCachedOrigins), clientCAs: clientCAs, casChanged: make(chan struct{}, 1)}
+	e.CheckRestore = func(context.Context, []*x509.Certificate) error { return nil }
 	clientCAs.AddListener(e)
 	return e
 }
@@ -149,6 +152,9 @@ func (e *Enforcer) Authenticator(next authenticator.Request) authenticator.Reque
 		if err := e.check(peerCertificates(r)); err != nil {
 			return nil, false, err
 		}
+		if err := e.CheckRestore(r.Context(), peerCertificates(r)); err != nil {
+			return nil, false, err
+		}
 		return next.AuthenticateRequest(r)
 	})
 }
@@ -204,13 +210,13 @@ func (e *Enforcer) Filter(next http.Handler, serializer runtime.NegotiatedSerial
 		// Register the watch before the check below, so that either that check or Run sees a concurrent revocation.
 		if info, ok := request.RequestInfoFrom(r.Context()); ok && longRunning(r, info) {
 			watchCtx := r.Context()
-			invalid := func() bool { return e.isLostRenewal(watchCtx, chain[0]) }
+			invalid := func() bool { return e.isLostRenewal(watchCtx, chain[0]) || e.CheckRestore(watchCtx, chain) != nil }
 			ctx, stop := e.register(watchCtx, &openWatch{chain: chain, invalid: invalid})
 			defer stop()
 			defer time.AfterFunc(time.Until(expiry(chain)), stop).Stop()
 			r = r.WithContext(ctx)
 		}
-		issuerRemoved := e.casChangedSince(r) && !e.trusted(chain)
+		issuerRemoved := e.casChangedSince(r) && !Verifies(e.clientCAs, chain)
 		if seriesRevoked || issuerRemoved || e.check(chain) != nil {
 			responsewriters.ErrorNegotiated(apierrors.NewUnauthorized("Unauthorized"), serializer, schema.GroupVersion{}, w, r)
 			return
@@ -240,8 +246,12 @@ func (e *Enforcer) casChangedSince(r *http.Request) bool {
 	return changed != nil && !changed.Before(received)
 }
 
-func (e *Enforcer) trusted(chain []*x509.Certificate) bool {
-	options, ok := e.clientCAs.VerifyOptions()
+// Verifies reports whether a client's chain leads to one of the CAs, which may be nil.
+func Verifies(cas dynamiccertificates.CAContentProvider, chain []*x509.Certificate) bool {
+	if cas == nil {
+		return false
+	}
+	options, ok := cas.VerifyOptions()
 	return ok && verifiedIssuer(chain, options) != nil
 }
 

@@ -45,6 +45,9 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) e
 		return nil
 	}
 	writes := []clientv3.Op{clientv3.OpPut(h.Prefix+HoldKey, NewHold(now)), startup}
+	if h.WithLogins {
+		writes = append(writes, clientv3.OpPut(h.Prefix+LoginsKey, string(HoldLogins(now).Value())))
+	}
 	if bumped { // an etcd that has lost all its data has gone back too
 		writes = append(writes, h.noteRestore())
 	}
@@ -56,7 +59,7 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) e
 		return fmt.Errorf("etcd was restored, so its tokens must be removed and self-renewal put on hold: %w", err)
 	}
 	klog.FromContext(ctx).Error(nil, "WARNING: etcd was restored, so its tokens are removed and renewals are on hold; "+Remedy,
-		"removedTokens", removed)
+		"removedTokens", removed, "loginsOnHold", h.WithLogins)
 	return nil
 }
 

@@ -44,6 +44,8 @@ type Hold struct {
 	KV clientv3.KV
 	// Prefix starts the keys that belong to this installation, but are no API objects. It is empty for embedded etcd.
 	Prefix string
+	// WithLogins is true for a server that checks client certificates itself. Its restores also put logins on hold.
+	WithLogins bool
 }
 
 // Restore is a restore that has caused a hold. The zero value means that there is none.
@@ -106,8 +108,17 @@ func (h Hold) read(ctx context.Context, key string) (Restore, error) {
 	return Restore{Time: began, Revision: response.Kvs[0].ModRevision, ID: id}, nil
 }
 
-// end reports whether there was a hold.
+// end reports whether self-renewal or logins were on hold. They end together, because a login can renew itself.
 func (h Hold) end(ctx context.Context) (bool, error) {
+	logins, err := h.resumeLogins(ctx)
+	if err != nil {
+		return false, err
+	}
+	renewals, err := h.resumeRenewals(ctx)
+	return logins || renewals, err
+}
+
+func (h Hold) resumeRenewals(ctx context.Context) (bool, error) {
 	current, err := h.KV.Get(ctx, h.Prefix+HoldKey)
 	if err != nil || len(current.Kvs) == 0 {
 		return false, err
@@ -136,12 +147,12 @@ func (h Hold) WithEndpoint(next http.Handler, serializer runtime.NegotiatedSeria
 		}
 		switch ended, err := h.end(r.Context()); {
 		case err != nil:
-			err = apierrors.NewServiceUnavailable("ending the hold on self-renewal: " + err.Error())
+			err = apierrors.NewServiceUnavailable("ending the hold: " + err.Error())
 			responsewriters.ErrorNegotiated(err, serializer, schema.GroupVersion{Version: "v1"}, w, r)
 		case !ended:
 			w.WriteHeader(http.StatusNoContent)
 		default:
-			klog.FromContext(r.Context()).Info("Ended the hold on self-renewal")
+			klog.FromContext(r.Context()).Info("Ended the hold on self-renewal and logins")
 			w.WriteHeader(http.StatusOK)
 		}
 	})

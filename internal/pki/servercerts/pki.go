@@ -47,6 +47,10 @@ type Config struct {
 	Names []string
 	IPs   []net.IP
 
+	// RestoreID identifies the last restore that may have lost revocations. An admin certificate without it is replaced, with its
+	// key. If it is empty, a renewed certificate keeps the one that it has.
+	RestoreID string
+
 	// Clock defaults to the real clock.
 	Clock clock.PassiveClock
 }
@@ -141,9 +145,7 @@ func ensure(ctx context.Context, config Config, env env) (_ *Bundle, err error) 
 	if err != nil {
 		return nil, err
 	}
-	admin, err := store.ensureLeaf(ca, leaf{
-		file: "admin", subject: pkix.Name{CommonName: adminName, Organization: []string{adminGroup}}, usage: x509.ExtKeyUsageClientAuth,
-	})
+	admin, err := store.ensureAdmin(ca, config.RestoreID)
 	if err != nil {
 		return nil, err
 	}

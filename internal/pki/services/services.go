@@ -88,6 +88,8 @@ type Services struct {
 	// authenticates clients.
 	enforcer *revocation.Enforcer
 	clientCA dynamiccertificates.CAContentProvider
+	// logins is nil unless GuardLogins was called.
+	logins *rollback.LoginGuard
 	// signers is nil if this server does not run the signing controller.
 	signers *issuance.Signers
 	// enrollment is nil in aggregated mode.
@@ -207,9 +209,9 @@ func (s *Services) Enforce(config *genericapiserver.Config, ca *localca.Manager,
 	s.catalog.Own, s.clientCA = ca.Ring, extraCA
 	s.enforcer = revocation.NewEnforcer(s.revocations, config.SecureServing.ClientCA)
 	s.enforcer.KeysConfirmedAt, s.enforcer.FindRecord = ca.KeysConfirmedAt, s.index.SeriesRecord
-	s.enforcer.IsOwn = func(certificate *x509.Certificate) bool {
-		_, _, found := s.catalog.Issuer(certificate)
-		return found
+	s.enforcer.IsOwn = s.isOwn
+	if s.logins != nil {
+		s.enforcer.CheckRestore = s.logins.Check
 	}
 	config.Authentication.Authenticator = s.enforcer.Authenticator(config.Authentication.Authenticator)
 	config.AddReadyzChecks(s.ReadyCheck())

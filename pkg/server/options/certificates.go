@@ -25,6 +25,9 @@ type Certificates struct {
 	ACME ACME
 	// KeyProgramDir holds the only programs that the signers configuration can name for external keys.
 	KeyProgramDir string
+	// SignersConfigSet is true if Options.SignersConfigFile was chosen explicitly. Otherwise a standalone server without that file
+	// does not start on a database that was last used with one.
+	SignersConfigSet bool
 
 	flags *pflag.FlagSet
 }

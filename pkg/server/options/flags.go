@@ -98,7 +98,9 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		apis.StringSliceVar(&o.Controllers, "controllers", o.Controllers, controllersUsage(o.extension.controllerNames()))
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers and automatic CSR approval. This SignersConfiguration also sets CSR retention, and is "+
-				"reloaded when it changes. By default the server's CA signs for the kubernetes.io signers, separate CAs for pinnace.dev/serving, /client and /peer, and approval is manual.")
+				"reloaded when it changes. By default the server's CA signs for the kubernetes.io signers, separate CAs for pinnace.dev/serving, /client and /peer, and approval is manual. "+
+				"After a startup with a file, the server starts only if this flag is set; an empty value returns to the default.")
+		track(apis.Lookup("signers-config"), &o.Certificates.SignersConfigSet)
 	} else {
 		apis.StringVar(&o.SignersConfigFile, "signers-config", o.SignersConfigFile,
 			"File that configures signers for CSRs and pod certificates. This SignersConfiguration also sets automatic approval and "+

@@ -109,7 +109,7 @@ func TestBackupUnderLoadAndRestoreOnRestart(t *testing.T) {
 	if info, err := os.Stat(file); err != nil || info.Mode() != 0o600 {
 		t.Errorf("the archive: %v, %v, want mode 0600", info, err)
 	}
-	runOnDataDir(t, fresh, nil, "restore", file)
+	runOnDataDir(t, fresh, nil, "restore", "--final", file)
 	p = ts.StartProcess(t, fresh)
 	oldConfig.Host = p.Config.Host
 	ts.WantCode(t, getFrom(t, oldConfig, ts.NamespacePath("later")), http.StatusOK)

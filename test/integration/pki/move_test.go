@@ -40,7 +40,7 @@ func TestMovingAServer(t *testing.T) {
 			withdrawn, credential := old.newAccount(t, l, webCredential())
 			changes := []string{"certificate revoke " + stolen.serial(), "acme withdraw " + credential.name}
 
-			t.Log("Step 1: back up, and restore on the new host")
+			t.Log("Rehearse on the new host")
 			moved := &restorableServer{dir: t.TempDir(), args: old.args}
 			moved.run(t, "restore", old.backUp(t))
 
@@ -53,21 +53,19 @@ func TestMovingAServer(t *testing.T) {
 				old.succeeds(t, change)
 			}
 
-			t.Log("Step 2: stop the old server")
 			require.NoError(t, old.process.Stop(t, syscall.SIGTERM))
 			if lastBackup {
-				t.Log("Step 3: carry the last changes over")
-				moved.run(t, "restore", old.backUp(t), "--overwrite")
-				changes = nil
+				moved.run(t, "restore", old.backUp(t), "--overwrite", "--final")
 			}
-			t.Log("Step 4: start the new server")
 			moved.start(t)
-			moved.wantNoRenewal(t, renewed, http.StatusServiceUnavailable, onHold)
-			t.Log("Step 5: resume")
-			for _, change := range changes {
-				moved.succeeds(t, change)
+			if !lastBackup {
+				t.Log("Repeat what the rehearsal lacks, and end its hold")
+				moved.wantNoRenewal(t, renewed, http.StatusServiceUnavailable, onHold)
+				for _, change := range changes {
+					moved.succeeds(t, change)
+				}
+				moved.succeeds(t, "certificate resume-renewals")
 			}
-			moved.succeeds(t, "certificate resume-renewals")
 
 			refreshNonces(t, kept, withdrawn, registered)
 			moved.mustRenew(t, renewed)

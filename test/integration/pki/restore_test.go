@@ -183,7 +183,7 @@ func TestRestoreSaysWhatMayComeBack(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(s.dir, "pki/rotation.json"), []byte("garbage"), 0o600))
 	wantMessages(t, s.run(t, "restore", archive, "--overwrite"), "cannot read all of the replaced database", "rotation.json is invalid", revoked, retired)
 
-	s.dir, s.args = t.TempDir(), nil
+	s.dir, s.args = t.TempDir(), []string{"--signers-config="}
 	wantMessages(t, s.run(t, "restore", writeFile(t, gunzip(t, archive))), revoked, retired, "these CAs are unused: devices")
 	s.start(t)
 	s.kill(t)

@@ -50,6 +50,8 @@ type certificate struct {
 	revoked bool
 	// expired is set for a certificate that the test signed with an expiry in the past.
 	expired bool
+	// outlived is set for an admin certificate from before a restore that lost revocations.
+	outlived bool
 	// stolen is set if the thief has the key.
 	stolen bool
 	// rejected is set once every replica has rejected the certificate. None may accept it again.
@@ -126,6 +128,8 @@ func (m *model) rejectionReason(c *certificate) string {
 		return "is revoked"
 	case m.compromised[publicKeyOf(c.Leaf)]:
 		return "has a compromised key"
+	case c.outlived:
+		return "is an administrator's from before a restore"
 	case c.expired:
 		return "has expired"
 	}

@@ -101,10 +101,15 @@ func restoreTwice(r *run, first, second int) error {
 		return err
 	}
 	delete(r.recorded, renewed.serial())
+	admins := r.currentAdmins()
 	r.whileStopped(func() {
 		r.note("  the new host takes the place of the old one")
 		r.check(errors.Join(os.RemoveAll(p.DataDir), os.Rename(newHost, p.DataDir)))
 	})
+	if err := r.checkHeldLogins(admins); err != nil {
+		return err
+	}
+	r.markRestored(admins)
 
 	if first < second { // each command is the first to resume in one of the steps
 		r.resumeAll()

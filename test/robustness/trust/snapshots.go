@@ -57,8 +57,10 @@ func restoreSnapshot(r *run) error {
 		delete(r.recorded, c.serial())
 	}
 
-	// The checks do not apply until the administrator has created the lost revocations again.
+	admins := r.currentAdmins()
+	// Only the check of logins applies until the administrator has created the lost revocations again.
 	errs := []error{restore()}
+	errs = append(errs, r.checkHeldLogins(admins))
 	for _, p := range r.replicas {
 		errs = append(errs,
 			r.expectRefusal("enrolling with a used token", func() error { _, err := p.submit(token.order); return err }),
@@ -86,6 +88,7 @@ func restoreSnapshot(r *run) error {
 		return err
 	}
 	r.markRevokedAgain(stolen, p)
+	r.markRestored(admins)
 	_, err = r.obtain(machine.renewal())
 	return err
 }

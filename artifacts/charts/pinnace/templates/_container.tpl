@@ -41,6 +41,8 @@
 {{- end }}
 {{- if include "pinnace.signersConfig" . }}
 - --signers-config=/etc/pinnace/signers/signers.yaml
+{{- else if eq .Values.mode "standalone" }}
+- --signers-config=
 {{- end }}
 {{- with .Values.daemonSetNamespaces }}
 - --daemonset-namespaces={{ join "," . }}

@@ -71,6 +71,22 @@ func (m *Manager) replaceRevoked(ctx context.Context, revocations Revocations) e
 	return m.renewLocked(ctx)
 }
 
+// RenewAdminAfterRestore replaces the admin key, certificate and kubeconfig, unless they are from after the restore with that ID.
+// After a failure, Run tries again.
+func (m *Manager) RenewAdminAfterRestore(ctx context.Context, restoreID string) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.config.RestoreID == restoreID {
+		return nil
+	}
+	m.config.RestoreID = restoreID
+	err := m.renewLocked(ctx)
+	if err != nil {
+		m.Enqueue()
+	}
+	return err
+}
+
 func (m *Manager) removeRevoked() error {
 	for _, leaf := range []string{"admin", "serving"} {
 		base := filepath.Join(m.config.Dir, leaf)
