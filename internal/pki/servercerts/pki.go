@@ -183,9 +183,9 @@ func (s *store) ensureCA() (pair, error) {
 	if err != nil || found.Certificate != nil {
 		return found, err
 	}
-	// If the first startup was killed, ca.key can exist without ca.crt, and ca.crt is issued below. But if a leaf certificate
-	// exists too, ca.crt was written and later removed, so return an error.
-	if other := s.firstExisting("serving.crt", "admin.crt"); found.Key != nil && other != "" {
+	// If the startup that generated ca.key was killed, ca.crt is issued below. But if the key has been used, ca.crt was written and
+	// later removed, so return an error.
+	if other := s.evidenceOfUse(found.Key); other != "" {
 		return pair{}, fmt.Errorf("%s is missing, but its key and %s exist: restore it, or remove %s to generate a new CA, which clients must then be configured to trust",
 			found.certFile, other, found.keyFile)
 	}
@@ -301,9 +301,21 @@ func (s *store) issue(found pair, certify certifier) (_ pair, err error) {
 
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-func (s *store) firstExisting(names ...string) string {
-	for _, name := range names {
-		if path := filepath.Join(s.dir, name); datadir.Exists(path) {
+// evidenceOfUse returns a file that may depend on the CA's key, or "". The certificates of a lost key do not.
+func (s *store) evidenceOfUse(key crypto.Signer) string {
+	if key == nil {
+		return ""
+	}
+	issuer := &x509.Certificate{PublicKey: key.Public()}
+	rotated := datadir.Exists(filepath.Join(s.dir, keyring.StateName)) // the leaves can then be from another key of this CA
+	for _, name := range []string{"serving.crt", "admin.crt"} {
+		path := filepath.Join(s.dir, name)
+		if !datadir.Exists(path) {
+			continue
+		}
+		content, _ := readFile(path) // an unreadable file counts
+		found, err := decodeCertificates(content)
+		if rotated || err != nil || issuer.CheckSignature(found[0].SignatureAlgorithm, found[0].RawTBSCertificate, found[0].Signature) == nil {
 			return path
 		}
 	}

@@ -107,3 +107,25 @@ func TestTableShowsRetiredCertificates(t *testing.T) {
 	require.NoError(t, ts.DiffError(map[string]string{old.serial(): "Retired"}, s.tableStates(t, old.serial())))
 	require.NoError(t, ts.DiffError(map[string]string{old.serial(): "Retired"}, s.tableStates(t, old.serial(), "status")))
 }
+
+// The files are those that a server leaves if it is killed before it has written the new ca.crt.
+func TestInterruptedReplacementOfALostKey(t *testing.T) {
+	t.Parallel()
+	s := startRestorableServer(t)
+	s.kill(t)
+	leaves := map[string][]byte{}
+	for _, name := range []string{"serving.crt", "serving.key", "admin.crt", "admin.key"} {
+		leaves[name] = readFile(t, s.dir, "pki", name)
+	}
+	s.moveAway(t, "pki/ca.key")
+	s.run(t, "accept-loss", "--keys")
+	s.start(t)
+	s.kill(t)
+	s.moveAway(t, "pki/ca.crt")
+	require.NoError(t, os.RemoveAll(filepath.Join(s.dir, "pki/rotation.json")))
+	for name, content := range leaves {
+		require.NoError(t, os.WriteFile(filepath.Join(s.dir, "pki", name), content, 0o600))
+	}
+	s.start(t)
+	require.NoError(t, s.withCredential(s.issue(t, loginSigner, "ada")).login(t.Context()))
+}
