@@ -30,7 +30,7 @@ import (
 // revokePredecessors revokes the earlier certificates that have the target's key and names, because its holder could go on with
 // those. A renewal leaves them valid, and overwrites their files.
 func (c *creation) revokePredecessors(ctx context.Context, t target, reason pkiv1alpha1.RevocationReason) error {
-	if t.chain == nil {
+	if t.chain == nil || t.searchErr != nil { // Create reports that error, and the user repeats the request
 		return nil
 	}
 	records, err := c.config.Index.findSome(ctx, math.MaxInt, c.config.Mirror.SerialRevoked, hasKey(t.chain[0]))

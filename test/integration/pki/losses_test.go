@@ -156,7 +156,7 @@ func TestLostKeyReplacesNoCA(t *testing.T) {
 	s.args = []string{signersFlag(t, "signers: []")}
 	s.start(t)
 	s.kill(t)
-	s.args = nil
+	s.args = []string{"--signers-config="}
 	s.wantNoStart(t, "--keys")
 	putBack()
 
@@ -280,7 +280,7 @@ func TestMissingKeyIsNoticedWithoutItsRecord(t *testing.T) {
 			s := startRestorableServer(t, signersFlag(t, "signers: []"))
 			archive := s.backUp(t)
 			s.kill(t)
-			s.args = nil
+			s.args = []string{"--signers-config="}
 			s.start(t)
 			s.kill(t)
 			s.moveAway(t, servingDir)

@@ -151,6 +151,10 @@ func TestRestoreKeepsRevocationsAndRetirements(t *testing.T) {
 			s.start(t)
 			s.withCredential(ada).wantUnauthorized(t)
 			s.withCredential(admin).wantUnauthorized(t)
+			if variant == "after another server's backup" { // the data that it set aside may not be the latest
+				s.withCredential(bob).wantUnauthorized(t)
+				s.succeeds(t, "certificate resume-renewals")
+			}
 			require.NoError(t, s.withCredential(bob).login(t.Context()))
 			// Retry, because the server may have been killed before it replaced the revoked key in admin.kubeconfig.
 			require.Eventually(t, func() error {

@@ -224,6 +224,7 @@ func TestRestoredEtcdRevivesNoLogin(t *testing.T) {
 	etcd := ts.StartEtcd(t)
 	first := startRestorableServer(t, etcdFlag(etcd))
 	replicas := []*restorableServer{first, first.newReplica(t)}
+	replicas[1].start(t)
 	user, admins := first.issue(t, loginSigner, "ada"), map[string]credential{}
 	restore := snapshotOf(t, etcd, true)
 	for i, s := range replicas {
