@@ -120,7 +120,7 @@ func testLateApproval(t *testing.T, s session) {
 	waiting.exits(exitFailure, "is kept")
 
 	ts.WriteFile(t, s.path("withdrawn.crt"), approveAndDelete(name))
-	s.ok("certificate revoke @withdrawn.crt", "^Revoked")
+	s.ok("certificate revoke --reason=superseded @withdrawn.crt", "^Revoked")
 	s.fails(renew, "was revoked at")
 }
 
