@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -62,7 +63,8 @@ func (f *revokeFlags) revokeHost(
 	}
 	var errs []error
 	users := sets.New[string]()
-	for _, record := range records {
+	// The newest comes first. It takes the earlier ones of its key along, so the server reads their records only once.
+	for _, record := range slices.Backward(records) {
 		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: reason}
 		warnAboutAccount(c, record)
 		revocation, _, err := caclient.Revoke(ctx, pki, spec)
