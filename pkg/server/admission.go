@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -47,7 +48,7 @@ func (c *Config) buildAdmissionChain(policyParameters, namedPlugins, quota admis
 
 // isPKIRequest keeps a missing permission for a policy's parameters from blocking a revocation.
 func (c *Config) isPKIRequest(a admission.Attributes, _ metav1.Object) bool {
-	served, err := c.servedAs(pkiv1alpha1.SchemeGroupVersion)
+	served, err := c.servedAs(schema.GroupVersion(pkiv1alpha1.GroupVersion))
 	return err == nil && a.GetResource().Group == served.Group
 }
 
