@@ -21,7 +21,7 @@ func TestTemplateIsLeftToHost(t *testing.T) {
 	t.Parallel()
 	ds := &appsv1.DaemonSet{}
 	require.NoError(t, yaml.UnmarshalStrict([]byte(`
-metadata: {namespace: agents, name: agent, resourceVersion: "1", generation: 2}
+metadata: {namespace: agents, name: agent, resourceVersion: "1", generation: 2, annotations: {projection.pinnace.dev/record: a}}
 spec:
   minReadySeconds: -1
   selector: {matchLabels: {app: agent}}
