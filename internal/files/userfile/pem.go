@@ -40,6 +40,10 @@ func decodePEM(content []byte) ([]block, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Kubernetes objects and kubeconfigs hold PEM in this form.
+	if decoded, err := base64.StdEncoding.DecodeString(strings.Trim(strings.Join(strings.Fields(text), ""), `"'`)); err == nil && pemMarker.Match(decoded) {
+		return nil, errors.New(`file is the base64 of PEM, as in a Kubernetes object; decode it with "base64 -d"`)
+	}
 	var s pemScanner
 	for line := range strings.Lines(text) {
 		s.line++

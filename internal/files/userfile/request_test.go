@@ -31,6 +31,7 @@ func TestCertificateRequest(t *testing.T) {
 		"BOM":           {content: byteOrderMark + certreq},
 		"UTF-16":        {content: wide},
 		"after a key":   {content: armor("PRIVATE KEY") + plain},
+		"base64 of PEM": {content: base64.StdEncoding.EncodeToString([]byte(plain)) + "\n", wantErr: `decode it with "base64 -d"`},
 		"empty":         {wantErr: "no PEM certificate request found"},
 		"a certificate": {content: armor("CERTIFICATE"), wantErr: `the block on line 1 is "CERTIFICATE"`},
 		"two":           {content: plain + plain, wantErr: "found a second certificate request"},

@@ -23,7 +23,10 @@ func Text(content []byte) (string, error) {
 	}
 	// Concatenated files have a byte order mark in each part.
 	text := strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", byteOrderMark, "").Replace(string(decoded))
-	// The Windows copy command appends Ctrl-Z, and some C programs append NUL.
+	// The Windows copy command appends Ctrl-Z, and some C programs append one NUL. More of them stand for data that a crash has lost.
+	if strings.HasSuffix(text, "\x00\x00") || text == "\x00" {
+		return "", fmt.Errorf("line %d: found NUL bytes, as after a crash; restore the file, or save it as UTF-8", lineAt(text, strings.IndexByte(text, 0)))
+	}
 	text = strings.TrimRight(text, "\x1a\x00")
 	if i := strings.IndexByte(text, 0); i >= 0 {
 		return "", fmt.Errorf("line %d: found binary data, UTF-32, or UTF-16 without a byte order mark; save the file as UTF-8", lineAt(text, i))

@@ -32,6 +32,8 @@ func TestTextRejectsOtherEncodings(t *testing.T) {
 	const other = "found binary data, UTF-32, or UTF-16 without a byte order mark"
 	const mixed = "UTF-16 text is truncated or mixed"
 	for content, want := range map[string]string{
+		"\x00":                          "line 1: found NUL bytes",
+		"one\ntw\x00\x00\x00":           "line 2: found NUL bytes",
 		"a\x00\n\x00":                   "line 1: " + other,
 		"\x00a\x00\n":                   "line 1: " + other,
 		"\xff\xfe\x00\x00a\x00\x00\x00": "line 1: " + other,
