@@ -21,6 +21,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/request/websocket"
 	requestx509 "k8s.io/apiserver/pkg/authentication/request/x509"
 	"k8s.io/apiserver/pkg/authentication/token/cache"
+	"k8s.io/apiserver/pkg/authentication/token/tokenfile"
 	tokenunion "k8s.io/apiserver/pkg/authentication/token/union"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/client-go/util/cert"
@@ -42,6 +43,8 @@ type Config struct {
 	// TokenFile is the path of an optional static token file in kube-apiserver's CSV format: token, user, UID and an optional quoted
 	// list of groups. Run reloads it when it changes.
 	TokenFile string
+	// KubeTokenFile reads TokenFile as kube-apiserver does: once, and with every line as a user. It is for tests.
+	KubeTokenFile bool
 	// BootstrapTokens, if set, authenticates Kubernetes bootstrap tokens. Its results are not cached.
 	BootstrapTokens authenticator.Token
 	// ServiceAccountTokens, if set, authenticates the tokens of ServiceAccounts. Its results are not cached.
@@ -88,7 +91,13 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	}()
 	a := &Authenticator{cancel: cancel}
 	var authenticators []authenticator.Token
-	if config.TokenFile != "" {
+	if config.TokenFile != "" && config.KubeTokenFile {
+		tokens, err := tokenfile.NewCSV(config.TokenFile)
+		if err != nil {
+			return nil, err
+		}
+		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
+	} else if config.TokenFile != "" {
 		tokens, watcher, err := newTokenFile(ctx, config.TokenFile)
 		if err != nil {
 			return nil, err

@@ -13,11 +13,8 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/apis/apiserver"
-	"k8s.io/apiserver/pkg/apis/apiserver/install"
 	"k8s.io/apiserver/pkg/apis/apiserver/validation"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	authenticationcel "k8s.io/apiserver/pkg/authentication/cel"
@@ -28,6 +25,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/configcheck"
 )
 
 const (
@@ -55,15 +53,9 @@ func parseConfiguration(logger klog.Logger, content []byte) (*apiserver.Authenti
 	if err != nil {
 		return nil, err
 	}
-	scheme := runtime.NewScheme()
-	install.Install(scheme)
-	decoded, err := runtime.Decode(serializer.NewCodecFactory(scheme, serializer.EnableStrict).UniversalDecoder(), content)
+	configuration, err := configcheck.Decode[apiserver.AuthenticationConfiguration](content)
 	if err != nil {
 		return nil, err
-	}
-	configuration, ok := decoded.(*apiserver.AuthenticationConfiguration)
-	if !ok {
-		return nil, fmt.Errorf("kind must be AuthenticationConfiguration, found %s", reflect.TypeOf(decoded).Elem().Name())
 	}
 	for i := range configuration.JWT {
 		if bundle := &configuration.JWT[i].Issuer.CertificateAuthority; *bundle != "" {

@@ -4,12 +4,14 @@
 package authn
 
 import (
+	"bufio"
 	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -17,20 +19,6 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
-)
-
-var (
-	// skippedLine matches an empty row, a comment, and the line in which a spreadsheet declares its separator.
-	skippedLine  = regexp.MustCompile(`^([,;\s"]*$|"?\s*(#|;|//(\s|$)|sep=.?$))`)
-	otherComment = regexp.MustCompile(`^(//|/\*|--|<!--)`)
-	// changedCell matches a rounded number or a formula's error in any language, as a value or at the start of a line. Excel takes
-	// a token that starts with "-", "+" or "=" for a formula.
-	changedCell    = regexp.MustCompile(`^"?(\d([.,]\d+)?E\+\d+|#[¿¡]?\p{Lu}+(/0)?[?!]|#N/A)"?([,;\t]|$)`)
-	emptyFirstCell = regexp.MustCompile(`^;[^;\s][^;]*;`)
-	// listType matches what Export-Csv writes for a property that holds several values.
-	listType    = regexp.MustCompile(`^System\.(\w+\[\]$|Collections\.)`)
-	placeholder = regexp.MustCompile(`^(<[\w-]+>|\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+|\{\{.+\}\}|[-=*_.?]+)$`)
-	words       = regexp.MustCompile(`^[\pL ._()-]*$`)
 )
 
 // The columns of kube-apiserver's token file. The last is optional.
@@ -41,12 +29,19 @@ const (
 	groupsColumn
 )
 
-// These match the names of each column in a header, without case and punctuation.
 var (
-	tokenHeading  = regexp.MustCompile(`^(bearer|api|auth|access|static)?(tokens?|password|secret|key|(column|h)1)$`)
-	nameHeading   = regexp.MustCompile(`^(user)?(users?|name|login|email|(column|h)2)$`)
-	uidHeading    = regexp.MustCompile(`^(user)?(u{0,2}id|(column|h)3)$`)
-	groupsHeading = regexp.MustCompile(`^(user)?(groups?|roles?|(group\d)+|(column|h)4)$`)
+	// skippedLine matches an empty row, a comment, and the line in which a spreadsheet declares its separator.
+	skippedLine    = regexp.MustCompile(`^([,;\s"]*$|"?\s*(#|;|//(\s|$)|sep=.?$))`)
+	emptyFirstCell = regexp.MustCompile(`^;[^;\s][^;]*;`)
+	// replacedValue matches a rounded number, a formula's error in any language, and what Export-Csv writes for a list.
+	replacedValue = regexp.MustCompile(`^(\d([.,]\d+)?E\+\d+|#[¿¡]?\p{Lu}+(/0)?[?!]|#N/A|System\.(\w+\[\]|Collections\..*))$`)
+	// placeholder matches a variable, a name in punctuation such as __TOKEN__, and punctuation alone.
+	placeholder = regexp.MustCompile(`^([$%{<].*|[@_\[(]+[\w.-]{1,20}[@_\])]+|[\pP\pS]+)$`)
+	// randomToken matches what no name of a column has: three digits, or 32 characters in one word.
+	randomToken = regexp.MustCompile(`\d.*\d.*\d|^[^ _]{32}`)
+	// columnName has a group for each column, which matches its names in lowercase and without punctuation.
+	columnName = regexp.MustCompile(`^(?:((?:bearer|api|auth|access|static)?(?:tokens?|password|secret|key)|column1|h1)|` +
+		`((?:user)?(?:users?|name|login|email)|column2|h2)|((?:user)?u{0,2}id|column3|h3)|((?:user)?(?:groups?|roles?|(?:group\d)+)|column4|h4))$`)
 )
 
 // parseTokens returns the users by token, and an error for the first invalid line. Even then, it returns the users of
@@ -58,8 +53,13 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 	}
 	// Each line is parsed separately, so that an unclosed quote cannot extend into the next line.
 	lines := strings.Split(text, "\n")
-	isASCII := !slices.ContainsFunc(content, func(b byte) bool { return b > unicode.MaxASCII })
-	p := tokenParser{separator: fileSeparator(lines), isASCII: isASCII, users: map[string]*user.DefaultInfo{}}
+	p := tokenParser{buffer: bufio.NewReader(nil), users: make(map[string]*user.DefaultInfo, len(lines))}
+	p.isASCII = !slices.ContainsFunc(content, func(b byte) bool { return b > unicode.MaxASCII })
+	for _, line := range lines {
+		if p.separator == 0 && !p.skips(line) {
+			p.separator = p.separatorOf(line)
+		}
+	}
 	for i, line := range lines {
 		if err := p.parseLine(line); err != nil && firstErr == nil {
 			firstErr = fmt.Errorf("line %d: %w", i+1, err)
@@ -69,33 +69,40 @@ func parseTokens(content []byte) (users map[string]*user.DefaultInfo, firstErr e
 }
 
 type tokenParser struct {
+	buffer    *bufio.Reader
 	separator rune
 	// isASCII means that the file's other characters may have become "?", as by default with Export-Csv in Windows PowerShell.
-	isASCII bool
-	users   map[string]*user.DefaultInfo
+	isASCII  bool
+	sawFirst bool
+	users    map[string]*user.DefaultInfo
 }
+
+// row has at least four values, of which the last may be empty. unquoted is like values, but is empty for each value in double
+// quotes, whose meaning is not in doubt.
+type row struct{ values, unquoted []string }
 
 func (p *tokenParser) parseLine(line string) error {
 	if p.skips(line) {
 		return nil
 	}
-	if strings.ContainsRune(line, utf8.RuneError) {
-		return errors.New("found a character in another encoding, such as Windows-1252; save the file as UTF-8")
-	}
-	r, err := splitRow(line, cmp.Or(p.separator, separatorOf(line), ','))
+	r, err := p.split(line, cmp.Or(p.separator, ','))
 	if err != nil {
 		return err
 	}
-	if r.isHeader() {
-		return nil
-	}
-	if err := cmp.Or(r.checkNotHeader(), r.checkSeparator(), r.checkToken(), r.checkValues()); err != nil {
+	isFirst := !p.sawFirst
+	p.sawFirst = true
+	if isHeader, err := r.checkHeader(isFirst); isHeader || err != nil {
 		return err
 	}
-	if p.isASCII && strings.Contains(strings.Join(r.values[nameColumn:], ""), "?") {
-		return errors.New(`found "?", which may replace a lost character; check the value, and save the file as UTF-8 with a byte order mark`)
+	if err := cmp.Or(p.checkToken(line, r), p.checkValues(r)); err != nil {
+		return err
 	}
-	token, info := r.values[tokenColumn], r.user()
+	token, info := r.values[tokenColumn], &user.DefaultInfo{Name: r.values[nameColumn], UID: r.values[uidColumn]}
+	for group := range strings.SplitSeq(r.values[groupsColumn], ",") {
+		if group = trim(group); group != "" {
+			info.Groups = append(info.Groups, group)
+		}
+	}
 	if earlier := p.users[token]; earlier != nil && !sameUser(earlier, info) {
 		delete(p.users, token)
 		return errors.New("an earlier line has the same token; remove one of them")
@@ -106,43 +113,29 @@ func (p *tokenParser) parseLine(line string) error {
 
 // skips is false for a row that only looks like a comment, because its token is empty or a formula's error.
 func (p *tokenParser) skips(line string) bool {
-	lostToken := (p.separator == ';' && emptyFirstCell.MatchString(line)) || (changedCell.MatchString(line) && separatorOf(line) != 0)
-	return skippedLine.MatchString(trim(line)) && !lostToken
-}
-
-// fileSeparator returns the separator of the first row, or 0.
-func fileSeparator(lines []string) rune {
-	for _, line := range lines {
-		if separator := separatorOf(line); separator != 0 && !skippedLine.MatchString(trim(line)) {
-			return separator
-		}
+	if !skippedLine.MatchString(trim(line)) {
+		return false
 	}
-	return 0
+	r, err := p.split(line, cmp.Or(p.separatorOf(line), ','))
+	hasEmptyToken := p.separator == ';' && emptyFirstCell.MatchString(line)
+	return !hasEmptyToken && (err != nil || !replacedValue.MatchString(r.values[tokenColumn]))
 }
 
 // separatorOf returns the first separator that splits a line into enough columns, or 0.
-func separatorOf(line string) rune {
+func (p *tokenParser) separatorOf(line string) rune {
 	for _, separator := range ",;\t" {
-		if _, err := splitRow(line, separator); err == nil {
+		if _, err := p.split(line, separator); err == nil {
 			return separator
 		}
 	}
 	return 0
 }
 
-// row is a line with at least four columns, of which the last may be empty.
-type row struct {
-	line      string
-	separator rune
-	values    []string
-	// unquoted is like values, but is empty for each column in double quotes, whose meaning is not in doubt.
-	unquoted []string
-}
-
-func splitRow(line string, separator rune) (row, error) {
+func (p *tokenParser) split(line string, separator rune) (row, error) {
 	// Trimming a tab that is a separator would drop an empty column.
 	line = strings.TrimFunc(line, func(r rune) bool { return r != separator && isBlank(r) })
-	reader := csv.NewReader(strings.NewReader(line))
+	p.buffer.Reset(strings.NewReader(line))
+	reader := csv.NewReader(p.buffer)
 	reader.Comma, reader.TrimLeadingSpace = separator, separator != '\t'
 	values, err := reader.Read()
 	if syntax, ok := errors.AsType[*csv.ParseError](err); ok {
@@ -153,7 +146,7 @@ func splitRow(line string, separator rune) (row, error) {
 			len(values), separator)
 	}
 	columns := max(len(values), groupsColumn+1)
-	r := row{line: line, separator: separator, values: make([]string, columns), unquoted: make([]string, columns)}
+	r := row{values: make([]string, columns), unquoted: make([]string, columns)}
 	for i, value := range values {
 		r.values[i] = trim(value)
 		if _, start := reader.FieldPos(i); value != "" && line[start-1] != '"' {
@@ -163,108 +156,92 @@ func splitRow(line string, separator rune) (row, error) {
 	return r, nil
 }
 
-// columnNamed returns the column that a header means by a name, or -1.
-func columnNamed(name string) int {
-	name = strings.NewReplacer(" ", "", "_", "", "-", "", ",", "").Replace(strings.ToLower(name))
-	headings := []*regexp.Regexp{tokenColumn: tokenHeading, nameColumn: nameHeading, uidColumn: uidHeading, groupsColumn: groupsHeading}
-	return slices.IndexFunc(headings, func(heading *regexp.Regexp) bool { return heading.MatchString(name) })
-}
-
-// isHeader requires three column names, because "token,user,1" is a plausible test credential.
-func (r row) isHeader() bool {
-	for column, name := range r.values[:groupsColumn+1] {
-		if columnNamed(name) != column && (column != groupsColumn || name != "") {
-			return false
-		}
+// checkHeader recognizes the standard header, and rejects what may be another one, whose first name would become a token.
+func (r row) checkHeader(isFirst bool) (isHeader bool, err error) {
+	token, uid := r.values[tokenColumn], r.values[uidColumn]
+	if len(token) >= 16 && randomToken.MatchString(token) {
+		return false, nil
 	}
-	return true
-}
-
-// checkNotHeader rejects what may be a header with other names or another order. Its first name would become a token.
-func (r row) checkNotHeader() error {
-	known, capitalized := 0, true
-	for _, value := range r.values {
-		if columnNamed(value) >= 0 {
+	known, isStandard, isWords, isCapitalized := 0, true, r.values[nameColumn] != uid, true
+	for column, value := range r.values {
+		named := columnNamed(value)
+		if named >= 0 {
 			known++
 		}
-		capitalized = capitalized && strings.IndexFunc(value, unicode.IsLower) != 0
+		isStandard = isStandard && (named == column || (column >= groupsColumn && value == ""))
+		// A spreadsheet numbers the columns that have no names.
+		word := cmp.Or(strings.TrimSuffix(value, strconv.Itoa(column+1)), value)
+		isWords = isWords && !strings.ContainsAny(word, "0123456789:@")
+		isCapitalized = isCapitalized && strings.IndexFunc(value, unicode.IsLower) != 0
 	}
-	token, name, uid := r.values[tokenColumn], r.values[nameColumn], r.values[uidColumn]
-	mayBeNames := !slices.Contains(r.values[:groupsColumn], "") && name != uid && words.MatchString(strings.Join(r.values, ""))
-	namesAColumn := strings.EqualFold(token, "token") || columnNamed(uid) == uidColumn
-	if known >= 3 || (mayBeNames && (known >= 2 || capitalized || namesAColumn)) {
-		return errors.New(`looks like a header, but is not token,user,uid,groups: put the columns in that order, ` +
-			`and start the line with "#"; if it is a user, choose a random token`)
+	namesColumns := known >= 2 || strings.EqualFold(token, "token") || columnNamed(uid) == uidColumn
+	// A token such as "admin-token" is common in test setups, and unusual as the name of a column.
+	mayBeTitle := isFirst && (!strings.Contains(token, "-") || columnNamed(token) >= 0)
+	if !isStandard && (known >= 3 || (isWords && (mayBeTitle || isCapitalized || namesColumns))) {
+		return false, errors.New(`looks like a header, but is not token,user,uid,groups: put the columns in that order, and remove the line; ` +
+			`if it is a user, add that header above it, or choose a random token`)
 	}
-	return nil
+	return isStandard, nil
 }
 
-// checkSeparator rejects a line such as "t;ann;1;a,b,c", where the wrong separator makes several columns one token.
-func (r row) checkSeparator() error {
+// columnNamed returns the column that a header means by a name, or -1.
+func columnNamed(name string) int {
+	name = strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return strings.ContainsRune(" _-,", r) }), "")
+	if match := columnName.FindStringSubmatch(name); match != nil {
+		return slices.Index(match[1:], name)
+	}
+	return -1
+}
+
+func (p *tokenParser) checkToken(line string, r row) error {
+	token, unquoted := r.values[tokenColumn], r.unquoted[tokenColumn]
+	// In a line such as "t;ann;1;a,b,c", the wrong separator makes several columns one token.
 	for _, other := range ",;\t|" {
-		if _, err := splitRow(r.line, other); err == nil && strings.ContainsRune(r.unquoted[tokenColumn], other) {
+		if strings.ContainsRune(unquoted, other) && strings.Count(line, string(other)) >= uidColumn {
 			return fmt.Errorf("ambiguous column separator %q: use one separator, and add a header or put the token and the groups in double quotes", other)
 		}
 	}
-	return nil
-}
-
-func (r row) checkToken() error {
-	switch token, unquoted := r.values[tokenColumn], r.unquoted[tokenColumn]; {
+	switch {
 	case token == "", r.values[nameColumn] == "":
 		return errors.New(`the token and the user name must not be empty; to skip a line, start it with "#"`)
 	case placeholder.MatchString(token):
-		return errors.New("the token is a placeholder")
+		return errors.New("the token is a placeholder; replace it with a random token that starts with a letter or a digit")
 	case strings.ContainsFunc(token, unicode.IsSpace):
 		return errors.New("the token contains a space")
-	case otherComment.MatchString(unquoted):
+	case strings.HasPrefix(unquoted, "//"), strings.HasPrefix(unquoted, "/*"), strings.HasPrefix(unquoted, "--"):
 		return errors.New(`start a comment with "#", or put the token in double quotes`)
 	}
 	return nil
 }
 
-func (r row) checkValues() error {
+func (p *tokenParser) checkValues(r row) error {
 	hasComment := func(value string) bool { return strings.Contains(value, "#") || strings.Contains(value, " //") }
 	hasOtherQuotes := func(value string) bool { return strings.IndexAny(value, "'“„‘") == 0 }
-	uid, groups := r.values[uidColumn], r.values[groupsColumn]
+	all, uid, groups := strings.Join(r.values, ""), r.values[uidColumn], r.values[groupsColumn]
+	// Quotes count only if the user has chosen them. Programs quote every value, or each that has the separator.
+	choseQuotes := r.unquoted[groupsColumn] == "" && (strings.Contains(groups, ",") || (r.unquoted[nameColumn] != "" && !strings.ContainsRune(groups, p.separator)))
 	switch {
-	case strings.ContainsFunc(strings.Join(r.values, ""), unicode.IsControl):
+	case strings.ContainsRune(all, utf8.RuneError):
+		return errors.New("found a character in another encoding, such as Windows-1252; save the file as UTF-8")
+	case strings.ContainsFunc(all, unicode.IsControl):
 		return errors.New("a value contains a control character")
-	case slices.ContainsFunc(r.values, changedCell.MatchString):
-		return errors.New("a spreadsheet has rounded a number or saved the error of a formula; format the column as text, and enter the value again")
+	case slices.ContainsFunc(r.values, replacedValue.MatchString):
+		return errors.New(`a value was replaced by a rounded number, a formula's error or the type of a list; in a spreadsheet, ` +
+			`format the column as text and enter the value again; in PowerShell, use -join ","`)
+	case p.isASCII && strings.Contains(all[len(r.values[tokenColumn]):], "?"):
+		return errors.New(`found "?", which may replace a lost character; check the value, and save the file as UTF-8 with a byte order mark`)
 	case slices.ContainsFunc(r.unquoted[uidColumn:], hasComment):
 		return errors.New("move the comment to a line of its own, or put the value in double quotes")
 	case slices.ContainsFunc(r.unquoted, hasOtherQuotes):
 		return errors.New(`found single or typographic quotes; use "`)
 	case strings.Join(r.values[groupsColumn+1:], "") != "":
 		return errors.New(`found more than 4 columns; write several groups as "group1,group2", in double quotes`)
-	case r.mayListGroupsWithoutCommas():
+	case strings.ContainsAny(groups, ";|") && !choseQuotes:
 		return errors.New(`found ";" or "|" in the groups; write them as "group1,group2", in double quotes, or one such name as "a|b,"`)
-	case slices.ContainsFunc(r.values, listType.MatchString):
-		return errors.New(`PowerShell has saved the type of a list instead of its values; convert the list with -join ","`)
 	case groups == "" && (uid == user.SystemPrivilegedGroup || (strings.Contains(uid, ",") && !strings.Contains(uid, "="))):
 		return errors.New("the third column is the UID; groups belong in the fourth")
 	}
 	return nil
-}
-
-// mayListGroupsWithoutCommas trusts quotes only if the user has chosen them. Programs quote every cell, or each that has the separator.
-func (r row) mayListGroupsWithoutCommas() bool {
-	groups := r.unquoted[groupsColumn]
-	if all := r.values[groupsColumn]; !strings.Contains(all, ",") && (r.unquoted[nameColumn] == "" || strings.ContainsRune(all, r.separator)) {
-		groups = all
-	}
-	return strings.ContainsAny(groups, ";|")
-}
-
-func (r row) user() *user.DefaultInfo {
-	info := &user.DefaultInfo{Name: r.values[nameColumn], UID: r.values[uidColumn]}
-	for group := range strings.SplitSeq(r.values[groupsColumn], ",") {
-		if group = trim(group); group != "" {
-			info.Groups = append(info.Groups, group)
-		}
-	}
-	return info
 }
 
 func sameUser(a, b *user.DefaultInfo) bool {

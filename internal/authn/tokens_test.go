@@ -270,6 +270,7 @@ func TestNewFails(t *testing.T) {
 		"an empty configuration":    {configuration: "\n", want: "the file is empty"},
 		"a field that isn't known":  {configuration: configuration(i, mappings+"unknown: field\n"), want: `unknown field "unknown"`},
 		"another kind":              {configuration: "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: []\n", want: "kind must be AuthenticationConfiguration, found EncryptionConfiguration"},
+		"a value of another type":   {configuration: "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthenticationConfiguration\njwt: [{}, {issuer: {audiences: a}}]\n", want: "jwt[1].issuer.audiences: "},
 		"an expression that is bad": {configuration: configuration(i, strings.ReplaceAll(mappings, "claims.sub", "claims.")), want: "jwt[0].claimMappings.username.expression: Invalid value"},
 		"an unsupported egress selector": {
 			configuration: strings.Replace(configuration(i, mappings), "    audiences:", "    egressSelectorType: cluster\n    audiences:", 1),
@@ -355,14 +356,14 @@ func TestFrontProxy(t *testing.T) {
 func TestClose(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "tokens")
-	write(t, path, "a,b,c")
+	write(t, path, "a,b,1")
 	a, err := authn.New(t.Context(), authn.Config{TokenFile: path})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	a.Run(ctx)
 	a.Close()
-	if diff := cmp.Diff("b uid=c"+authenticated, describeUserOrError(a, request(t, "/", "a"))); diff != "" {
+	if diff := cmp.Diff("b uid=1"+authenticated, describeUserOrError(a, request(t, "/", "a"))); diff != "" {
 		t.Errorf("user after Close (-want +got):\n%s", diff)
 	}
 }

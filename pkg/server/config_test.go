@@ -55,7 +55,7 @@ func TestNewConfigCleansUpOnError(t *testing.T) {
 			change: func(o *options.Options) {
 				o.Etcd.EncryptionProviderConfigFilepath = writeTempFile(t, "apiVersion: v1\nkind: Pod\n")
 			},
-			want: `no kind "Pod" is registered`,
+			want: `^--encryption-provider-config: .*no kind "Pod"; this file must have the kind EncryptionConfiguration`,
 		},
 	}
 	for name, test := range tests {

@@ -181,6 +181,7 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 		ClientCAs:            clientCAs,
 		FrontProxy:           frontProxy,
 		TokenFile:            o.TokenFile,
+		KubeTokenFile:        m.options.Test.KubeFiles,
 		BootstrapTokens:      m.bootstrapTokens(client),
 		ServiceAccountTokens: m.testKinds.Tokens,
 		ConfigurationFile:    o.ConfigurationFile,

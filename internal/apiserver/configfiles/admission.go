@@ -16,7 +16,7 @@ import (
 )
 
 // AdmissionConfig returns the path of a normalized AdmissionConfiguration. It also normalizes the plugin configuration files.
-func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, error) {
+func (c *Copies) AdmissionConfig(ctx context.Context, path string, enabled func(plugin string) bool) (string, error) {
 	content, err := userfile.ReadRequiredYAML(path)
 	if err != nil {
 		return "", err
@@ -37,7 +37,7 @@ func (c *Copies) AdmissionConfig(ctx context.Context, path string) (string, erro
 		if !filepath.IsAbs(plugin.Path) {
 			plugin.Path = filepath.Join(dir, plugin.Path)
 		}
-		if _, err := os.Stat(plugin.Path); err != nil {
+		if _, err := os.Stat(plugin.Path); err != nil && !enabled(plugin.Name) {
 			continue // an unreadable file is an error only if its plugin is enabled
 		}
 		if plugin.Path, err = c.YAML(ctx, plugin.Path); err != nil {

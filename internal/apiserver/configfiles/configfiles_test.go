@@ -87,10 +87,16 @@ func TestReloadedYAML(t *testing.T) {
 	writeWithBOM(t, path, header+"a: 1")
 	var copies Copies
 	defer copies.Close()
-	copied, err := copies.ReloadedYAML(t.Context(), path)
+	copied, err := copies.ReloadedYAML(t.Context(), path, func(content []byte) error {
+		if bytes.Contains(content, []byte("mistake")) {
+			return errors.New("refused")
+		}
+		return nil
+	})
 	require.NoError(t, err)
 	for _, step := range []struct{ content, want string }{
 		{"a: 1", header + "a: 1"}, {"a: 2\n---\nb: 3", ""}, {"a: 4\nb: 5", header + "a: 4\nb: 5"}, {"a: 4\n", ""}, {"a: 4\n...", header + "a: 4\n..."},
+		{"a: mistake", ""}, {"a: 5", header + "a: 5"},
 	} {
 		writeWithBOM(t, path, header+step.content)
 		require.Until(t, step.content, func() bool {
@@ -100,39 +106,27 @@ func TestReloadedYAML(t *testing.T) {
 	}
 }
 
-func TestMissingKindRevealsNoKey(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "encryption.yaml")
-	var copies Copies
-	defer copies.Close()
-	for _, header := range []string{"apiVersion: apiserver.config.k8s.io/v1", "kind: EncryptionConfiguration", "apiVersion: a/\nkind: B"} {
-		writeWithBOM(t, path, header+"\nsecret: s3c\n")
-		_, once := copies.RequiredYAML(t.Context(), path)
-		_, reloaded := copies.ReloadedYAML(t.Context(), path)
-		for _, err := range []error{once, reloaded} {
-			if err == nil || !strings.Contains(err.Error(), "kind is missing") || strings.Contains(err.Error(), "s3c") {
-				t.Errorf("%q: got %v, want an error about the kind, without the key", header, err)
-			}
-		}
-	}
-}
-
 func TestAdmissionConfigChecksPluginFiles(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	path, plugin := filepath.Join(dir, "admission.yaml"), filepath.Join(dir, "plugin.yaml")
-	writeWithBOM(t, path, "kind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: plugin.yaml}]")
+	writeWithBOM(t, path, "kind: AdmissionConfiguration\nplugins: [{name: PodSecurity, path: plugin.yaml}, {name: EventRateLimit, path: missing.yaml}]")
 	require.NoError(t, os.WriteFile(plugin, []byte("a: b"), 0o600))
 	var copies Copies
 	defer copies.Close()
-	copied, err := copies.AdmissionConfig(t.Context(), path)
+	enabled := func(name string) bool { return name == "PodSecurity" }
+	copied, err := copies.AdmissionConfig(t.Context(), path, enabled)
 	require.NoError(t, err)
 	if got, err := os.ReadFile(copied); err != nil || !strings.Contains(string(got), "path: "+plugin) {
 		t.Errorf("got %q, %v, want an absolute plugin path", got, err)
 	}
 	writeWithBOM(t, plugin, "a: !b")
-	if _, err := copies.AdmissionConfig(t.Context(), path); err == nil || !strings.HasPrefix(err.Error(), "plugins[0].path: line 1: ") {
+	if _, err := copies.AdmissionConfig(t.Context(), path, enabled); err == nil || !strings.HasPrefix(err.Error(), "plugins[0].path: line 1: ") {
 		t.Errorf("got %v, want an error for line 1 of plugins[0].path", err)
+	}
+	require.NoError(t, os.Remove(plugin))
+	if _, err := copies.AdmissionConfig(t.Context(), path, enabled); !errors.Is(err, os.ErrNotExist) || !strings.HasPrefix(err.Error(), "plugins[0].path: ") {
+		t.Errorf("got %v, want an error for the missing file of plugins[0].path", err)
 	}
 }
 

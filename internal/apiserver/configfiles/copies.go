@@ -15,9 +15,7 @@ import (
 	"slices"
 	"sync"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
-	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
@@ -40,35 +38,30 @@ func (c *Copies) YAML(_ context.Context, path string) (string, error) {
 	return c.static(path, content)
 }
 
-// readObject reads a YAML file that needs an apiVersion and a kind. If one is missing, the error of k8s.io/apiserver would quote
-// the whole file, with any encryption keys.
-func readObject(path string) ([]byte, error) {
+// readChecked reads a YAML file that must have content, and passes it to check.
+func readChecked(path string, check func([]byte) error) ([]byte, error) {
 	content, err := userfile.ReadRequiredYAML(path)
 	if err != nil {
 		return nil, err
 	}
-	var meta metav1.TypeMeta
-	if yaml.Unmarshal(content, &meta) != nil || meta.Kind == "" || meta.GroupVersionKind().Version == "" {
-		return nil, errors.New("apiVersion or kind is missing or invalid")
-	}
-	return content, nil
+	return content, check(content)
 }
 
-// RequiredYAML is like YAML, but rejects a file without an apiVersion or a kind.
-func (c *Copies) RequiredYAML(_ context.Context, path string) (string, error) {
-	content, err := readObject(path)
+// CheckedYAML is like YAML, but rejects an empty file, and one that check rejects.
+func (c *Copies) CheckedYAML(_ context.Context, path string, check func([]byte) error) (string, error) {
+	content, err := readChecked(path, check)
 	if err != nil {
 		return "", err
 	}
 	return c.static(path, content)
 }
 
-// ReloadedYAML is like RequiredYAML, for a file that k8s.io/apiserver polls. If the original becomes invalid, the copy is
+// ReloadedYAML is like CheckedYAML, for a file that k8s.io/apiserver polls. If the original becomes invalid, the copy is
 // emptied. k8s.io/apiserver then records a failed reload in its metrics and keeps its previous configuration.
-func (c *Copies) ReloadedYAML(ctx context.Context, path string) (string, error) {
+func (c *Copies) ReloadedYAML(ctx context.Context, path string, check func([]byte) error) (string, error) {
 	var previous []byte
 	return c.watched(ctx, func(_ context.Context, file privateFile) error {
-		content, err := readObject(path)
+		content, err := readChecked(path, check)
 		if err == nil {
 			err = userfile.CheckTruncation(previous, content)
 		}

@@ -47,6 +47,7 @@ func NewAPIServer(o *options.Options) *APIServer {
 	o.CustomResources = true
 	o.Test.NoEmptyLists = true
 	o.Test.IgnoreLosses = true
+	o.Test.KubeFiles = true
 	o.ServeTestKinds(o.Extension().TestKinds)
 	return &APIServer{options: o, flags: kubeFlags{runtimeConfig: cliflag.ConfigurationMap{}}}
 }

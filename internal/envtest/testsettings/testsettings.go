@@ -20,6 +20,8 @@ type Server struct {
 	ReportsEmulatedVersion bool
 	// IgnoreLosses lets the CA keys and the database be lost or exchanged separately.
 	IgnoreLosses bool
+	// KubeFiles passes the token, audit, encryption and admission files to the code of kube-apiserver, without checks of their own.
+	KubeFiles bool
 }
 
 // SubprocessEnv sets NoEmptyLists, AllowAllNamespaces, IgnoreLosses and ImmediateProgress in a subprocess. It is no flag, because a

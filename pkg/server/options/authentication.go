@@ -13,6 +13,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/authn"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/configcheck"
 )
 
 // DefaultAudience is the default token audience. It is the value that most clusters use.
@@ -81,7 +82,7 @@ func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 }
 
 // validate checks the flags and reads the files that they name, so that file errors are reported together with flag errors.
-func (a *Authentication) validate() []error {
+func (a *Authentication) validate(kubeFiles bool) []error {
 	if a == nil {
 		return nil
 	}
@@ -89,7 +90,7 @@ func (a *Authentication) validate() []error {
 	if slices.Contains(a.APIAudiences, "") {
 		errs = append(errs, errors.New("--api-audiences must not contain an empty audience"))
 	}
-	if a.TokenFile != "" {
+	if a.TokenFile != "" && !kubeFiles {
 		if err := authn.CheckTokenFile(a.TokenFile); err != nil {
 			errs = append(errs, fmt.Errorf("--token-auth-file: %w", err))
 		}
@@ -101,6 +102,8 @@ func (a *Authentication) validate() []error {
 			errs = append(errs, withFlag("--authentication-config", splitErrors(err))...)
 		case configuration.Anonymous != nil && a.AnonymousSet:
 			errs = append(errs, fmt.Errorf("--anonymous-auth must not be set, since %s (--authentication-config) configures anonymous authentication", a.ConfigurationFile))
+		case !kubeFiles:
+			errs = append(errs, withFlag("--authentication-config", splitErrors(configcheck.AnonymousPaths(configuration)))...)
 		}
 	}
 	return append(errs, validateCAFile("--client-ca-file", a.ClientCert.ClientCA)...)

@@ -8,12 +8,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/audit/policy"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/configfiles"
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/configcheck"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
@@ -31,6 +34,12 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 		}
 	}
 
+	openSecurityFile := func(flag string, path *string, copyOf func(context.Context, string) (string, error)) {
+		if !o.Test.KubeFiles {
+			open(flag, path, copyOf)
+		}
+	}
+
 	o.Etcd = new(*o.Etcd)
 	transport := &o.Etcd.StorageConfig.Transport
 	open("--etcd-cafile", &transport.TrustedCAFile, copies.CABundle)
@@ -38,14 +47,17 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 		transport.KeyFile, err = copies.KeyPair(ctx, certFile, transport.KeyFile)
 		return transport.KeyFile, err
 	})
-	encryption := copies.RequiredYAML
-	if o.Etcd.EncryptionProviderConfigAutomaticReload {
-		encryption = copies.ReloadedYAML
-	}
-	open("--encryption-provider-config", &o.Etcd.EncryptionProviderConfigFilepath, encryption)
+	openSecurityFile("--encryption-provider-config", &o.Etcd.EncryptionProviderConfigFilepath, func(ctx context.Context, path string) (string, error) {
+		reload, resources := o.Etcd.EncryptionProviderConfigAutomaticReload, o.knownResources()
+		check := func(content []byte) error { return resources.Encryption(content, reload) }
+		if reload {
+			return copies.ReloadedYAML(ctx, path, check)
+		}
+		return copies.CheckedYAML(ctx, path, check)
+	})
 
 	o.Audit = new(*o.Audit)
-	open("--audit-policy-file", &o.Audit.PolicyFile, copies.YAML)
+	openSecurityFile("--audit-policy-file", &o.Audit.PolicyFile, copies.YAML)
 	open("--audit-webhook-config-file", &o.Audit.WebhookOptions.ConfigFile, copies.Kubeconfig)
 	if o.Tracing != nil {
 		o.Tracing = new(*o.Tracing)
@@ -53,7 +65,9 @@ func (c CompletedOptions) OpenFiles(ctx context.Context) (CompletedOptions, io.C
 	}
 	if o.Admission != nil {
 		o.Admission = new(*o.Admission)
-		open("Admission.ConfigFile", &o.Admission.ConfigFile, copies.AdmissionConfig)
+		openSecurityFile(o.admissionConfigName(), &o.Admission.ConfigFile, func(ctx context.Context, path string) (string, error) {
+			return copies.AdmissionConfig(ctx, path, o.enablesPlugin)
+		})
 	}
 	if o.Cluster != nil {
 		o.Cluster = new(*o.Cluster)
@@ -90,16 +104,58 @@ func validateFiles(o *Options) []error {
 			}
 		}
 	}
-	if o.Audit.PolicyFile != "" {
+	if o.Audit.PolicyFile != "" && !o.Test.KubeFiles {
 		content, err := userfile.ReadRequiredYAML(o.Audit.PolicyFile)
+		if err == nil {
+			err = o.knownResources().AuditPolicy(content)
+		}
 		if err == nil {
 			_, err = policy.LoadPolicyFromBytes(content)
 		}
 		check("--audit-policy-file", err)
+	}
+	if o.Admission != nil && o.Admission.ConfigFile != "" && !o.Test.KubeFiles {
+		content, err := userfile.ReadRequiredYAML(o.Admission.ConfigFile)
+		if err == nil {
+			err = configcheck.Admission(content, o.Admission.Plugins.Registered())
+		}
+		check(o.admissionConfigName(), err)
 	}
 	if path := o.Audit.WebhookOptions.ConfigFile; path != "" {
 		_, err := kubeconfig.Load(path)
 		check("--audit-webhook-config-file", err)
 	}
 	return errs
+}
+
+// knownResources returns the resources of kube-apiserver and of this server.
+func (o *Options) knownResources() *configcheck.Resources {
+	var suffix string
+	if o.Cluster != nil {
+		suffix = o.Cluster.GroupSuffix
+	}
+	known := configcheck.KubeResources()
+	for _, group := range o.extension.AllGroups() {
+		if o.Cluster != nil && group.StandaloneOnly {
+			continue
+		}
+		for _, resource := range group.Resources {
+			known.AddServed(schema.GroupResource{Group: group.Name, Resource: resource.Plural}, suffix)
+		}
+	}
+	return known
+}
+
+// admissionConfigName returns the flag, which only test servers have, or else the field.
+func (o *Options) admissionConfigName() string {
+	if o.testKinds != nil {
+		return "--admission-control-config-file"
+	}
+	return "Admission.ConfigFile"
+}
+
+func (o *Options) enablesPlugin(name string) bool {
+	a := o.Admission
+	isOff := a.DefaultOffPlugins.Has(name) || slices.Contains(a.DisablePlugins, name)
+	return slices.Contains(a.RecommendedPluginOrder, name) && (!isOff || slices.Contains(a.EnablePlugins, name))
 }

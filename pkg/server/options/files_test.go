@@ -34,11 +34,10 @@ func pipeOf(t *testing.T, path string) string {
 
 func TestOpenFiles(t *testing.T) {
 	for flag, field := range map[string]func(CompletedOptions) string{
-		"--audit-policy-file":          func(o CompletedOptions) string { return o.Audit.PolicyFile },
-		"--audit-webhook-config-file":  func(o CompletedOptions) string { return o.Audit.WebhookOptions.ConfigFile },
-		"--encryption-provider-config": func(o CompletedOptions) string { return o.Etcd.EncryptionProviderConfigFilepath },
-		"--kubeconfig":                 func(o CompletedOptions) string { return o.Cluster.Authentication.RemoteKubeConfigFile },
-		"--tracing-config-file":        func(o CompletedOptions) string { return o.Tracing.ConfigFile },
+		"--audit-policy-file":         func(o CompletedOptions) string { return o.Audit.PolicyFile },
+		"--audit-webhook-config-file": func(o CompletedOptions) string { return o.Audit.WebhookOptions.ConfigFile },
+		"--kubeconfig":                func(o CompletedOptions) string { return o.Cluster.Authentication.RemoteKubeConfigFile },
+		"--tracing-config-file":       func(o CompletedOptions) string { return o.Tracing.ConfigFile },
 	} {
 		t.Run(flag, func(t *testing.T) {
 			withPipe := func(content string) CompletedOptions {

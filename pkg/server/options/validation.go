@@ -51,7 +51,7 @@ func (o *Options) validate() []error {
 		errs = append(errs, errors.New("--request-timeout must be greater than 0"))
 	}
 	errs = append(errs, validateServing(o)...)
-	errs = append(errs, o.Authentication.validate()...)
+	errs = append(errs, o.Authentication.validate(o.Test.KubeFiles)...)
 	if o.AuthorizationConfigFile != "" {
 		errs = append(errs, withFlag("--authorization-config", splitErrors(authz.CheckFile(o.AuthorizationConfigFile)))...)
 	}
