@@ -137,6 +137,26 @@ func (s *testServer) testHandlers(t *testing.T) {
 		}
 	})
 
+	t.Run("an update needs a resourceVersion, except of the scale", func(t *testing.T) {
+		ship, err := officerShips.Apply(t.Context(), shipWithGold("junk"), asOwner)
+		noError(t, err)
+		ship.ResourceVersion = ""
+		_, update := officerShips.Update(t.Context(), ship, metav1.UpdateOptions{})
+		_, status := officerShips.UpdateStatus(t.Context(), ship, metav1.UpdateOptions{})
+		_, withView := ships.Update(t.Context(), ship, metav1.UpdateOptions{})
+		for _, err := range []error{update, status, withView} {
+			if !apierrors.IsInvalid(err) {
+				t.Errorf("got %v, want Invalid", err)
+			}
+		}
+		scale, err := ships.GetScale(t.Context(), "junk", metav1.GetOptions{})
+		noError(t, err)
+		scale.ResourceVersion, scale.Spec.Replicas = "", 5
+		_, err = ships.UpdateScale(t.Context(), "junk", scale, metav1.UpdateOptions{})
+		noError(t, err)
+		noError(t, officerShips.Delete(t.Context(), "junk", metav1.DeleteOptions{}))
+	})
+
 	t.Run("view hides the cargo", func(t *testing.T) {
 		_, err := officerShips.Apply(t.Context(), shipWithGold("galleon"), asOwner)
 		noError(t, err)

@@ -157,7 +157,10 @@ func (u parentUpdate[T]) UpdatedObject(ctx context.Context, oldParent runtime.Ob
 		return nil, err
 	}
 	c.SetReplicas(parent, updated.Spec.Replicas)
-	parent.SetResourceVersion(updated.ResourceVersion)
+	// As for a custom resource, a Scale needs no resourceVersion, because it changes only the replicas.
+	if updated.ResourceVersion != "" {
+		parent.SetResourceVersion(updated.ResourceVersion)
+	}
 	parent.SetManagedFields(managedFields)
 	return parent, nil
 }

@@ -42,7 +42,7 @@ func (s *oneObjectStore) Update(
 }
 
 func TestScale(t *testing.T) {
-	metadata := metav1.ObjectMeta{Name: "web", UID: "1"}
+	metadata := metav1.ObjectMeta{Name: "web", UID: "1", ResourceVersion: "7"}
 	store := &oneObjectStore{obj: &appsv1.ReplicaSet{
 		ObjectMeta: metadata,
 		Spec:       appsv1.ReplicaSetSpec{Replicas: new(int32(1)), Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}},

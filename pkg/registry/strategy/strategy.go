@@ -54,8 +54,9 @@ func (Base[T]) WarningsOnUpdate(_ context.Context, _, _ T) []string { return nil
 // AllowCreateOnUpdate returns false, so a PUT of a missing object fails with 404.
 func (Base[T]) AllowCreateOnUpdate(context.Context) bool { return false }
 
-// AllowUnconditionalUpdate returns true, so a PUT without a resourceVersion replaces the stored object.
-func (Base[T]) AllowUnconditionalUpdate(context.Context) bool { return true }
+// AllowUnconditionalUpdate returns false, so a PUT needs a resourceVersion, as for a custom resource. Without one, it would undo
+// the changes of other clients, such as their finalizers.
+func (Base[T]) AllowUnconditionalUpdate(context.Context) bool { return false }
 
 // DeclarativeValidationConfig returns the default: no options are enabled, and declarative validation is expected to
 // report the same errors as the hand-written validation that it covers.

@@ -58,8 +58,8 @@ func TestBaseDefaults(t *testing.T) {
 	if base.AllowCreateOnUpdate(ctx) {
 		t.Error("AllowCreateOnUpdate = true, want false")
 	}
-	if !base.AllowUnconditionalUpdate(ctx) {
-		t.Error("AllowUnconditionalUpdate = false, want true")
+	if base.AllowUnconditionalUpdate(ctx) {
+		t.Error("AllowUnconditionalUpdate = true, want false")
 	}
 	if config := base.DeclarativeValidationConfig(); !reflect.ValueOf(config).IsZero() {
 		t.Errorf("DeclarativeValidationConfig = %+v, want the zero value", config)

@@ -31,3 +31,6 @@ func (Strategy) Validate(_ context.Context, revision *appsv1.ControllerRevision)
 func (Strategy) ValidateUpdate(_ context.Context, revision, old *appsv1.ControllerRevision) field.ErrorList {
 	return apps.ValidateControllerRevisionUpdate(revision, old)
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

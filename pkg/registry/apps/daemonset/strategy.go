@@ -127,3 +127,6 @@ func (Strategy) WarningsOnUpdate(ctx context.Context, ds, old *appsv1.DaemonSet)
 	}
 	return podtemplate.Of(&ds.Spec.Template).Warnings(ctx, field.NewPath("spec", "template"), podtemplate.Of(&old.Spec.Template))
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

@@ -52,6 +52,9 @@ func (s Strategy) ValidateUpdate(_ context.Context, newCSR, oldCSR *certificates
 	return s.validation.Update(newCSR, oldCSR)
 }
 
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }
+
 func setRequestor(ctx context.Context, spec *certificatesv1.CertificateSigningRequestSpec) {
 	spec.Username, spec.UID, spec.Groups, spec.Extra = "", "", nil, nil
 	requestor, ok := genericapirequest.UserFrom(ctx)

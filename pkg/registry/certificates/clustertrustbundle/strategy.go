@@ -30,6 +30,3 @@ func (Strategy) Validate(_ context.Context, bundle *certificatesv1.ClusterTrustB
 func (Strategy) ValidateUpdate(_ context.Context, bundle, old *certificatesv1.ClusterTrustBundle) field.ErrorList {
 	return certificates.ValidateClusterTrustBundleUpdate(bundle, old)
 }
-
-// AllowUnconditionalUpdate is false: a PUT must have a resourceVersion.
-func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return false }

@@ -34,9 +34,6 @@ func (Strategy) PrepareForUpdate(_ context.Context, c, old *configuration) {
 	}
 }
 
-// AllowUnconditionalUpdate returns false, so a PUT requires a resourceVersion.
-func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return false }
-
 // Validate validates a new configuration.
 func (Strategy) Validate(_ context.Context, c *configuration) field.ErrorList {
 	return admissionregistration.ValidateValidating(c, nil)

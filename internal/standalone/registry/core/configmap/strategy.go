@@ -30,3 +30,6 @@ func (Strategy) Validate(_ context.Context, configMap *corev1.ConfigMap) field.E
 func (Strategy) ValidateUpdate(_ context.Context, configMap, old *corev1.ConfigMap) field.ErrorList {
 	return core.ValidateConfigMapUpdate(configMap, old)
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

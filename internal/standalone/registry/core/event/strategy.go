@@ -34,6 +34,9 @@ func (s Strategy) ValidateUpdate(ctx context.Context, event, _ *corev1.Event) fi
 	return s.Validate(ctx, event)
 }
 
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }
+
 // Source is the value of the "source" field selector: source.component or, if that is empty, reportingComponent.
 func Source(event *corev1.Event) string {
 	if event.Source.Component != "" {

@@ -55,3 +55,6 @@ func (Strategy) PrepareForUpdate(_ context.Context, ns, old *corev1.Namespace) {
 func (Strategy) ValidateUpdate(_ context.Context, ns, old *corev1.Namespace) field.ErrorList {
 	return append(core.ValidateNamespace(ns), core.ValidateNamespaceUpdate(ns, old)...)
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

@@ -55,6 +55,9 @@ func (s Strategy) WarningsOnUpdate(ctx context.Context, secret, _ *corev1.Secret
 	return s.WarningsOnCreate(ctx, secret)
 }
 
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }
+
 // Type returns the value of the "type" field selector. The selector is declared with this function so that registry-gen does not
 // index the field. The watch cache gives only a small buffer to a watch on an indexed field, and a watch by type could overflow
 // that buffer, because most Secrets can have the same type.

@@ -69,3 +69,6 @@ func (s Strategy) WarningsOnUpdate(ctx context.Context, account, old *corev1.Ser
 	}
 	return s.WarningsOnCreate(ctx, account)
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

@@ -34,3 +34,6 @@ func (Strategy) Validate(_ context.Context, role *rbacv1.ClusterRole) field.Erro
 func (Strategy) ValidateUpdate(_ context.Context, role, old *rbacv1.ClusterRole) field.ErrorList {
 	return rbac.ValidateClusterRoleUpdate(role, old)
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

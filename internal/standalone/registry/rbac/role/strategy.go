@@ -33,3 +33,6 @@ func (Strategy) Validate(_ context.Context, role *rbacv1.Role) field.ErrorList {
 func (Strategy) ValidateUpdate(_ context.Context, role, old *rbacv1.Role) field.ErrorList {
 	return rbac.ValidateRoleUpdate(role, old)
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }

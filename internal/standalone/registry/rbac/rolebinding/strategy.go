@@ -41,3 +41,6 @@ func (Strategy) ValidateUpdate(_ context.Context, binding, old *rbacv1.RoleBindi
 func (Strategy) DeclarativeValidationConfig() rest.DeclarativeValidationConfig {
 	return rest.DeclarativeValidationConfig{ShortCircuitMismatch: true}
 }
+
+// AllowUnconditionalUpdate returns true, as in kube-apiserver.
+func (Strategy) AllowUnconditionalUpdate(context.Context) bool { return true }
