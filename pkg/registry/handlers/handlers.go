@@ -21,6 +21,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/klog/v2"
@@ -61,6 +62,8 @@ type Parent[T Object] struct {
 	Getter rest.Getter
 	// View is optional. The subresources of a hidden object do not exist.
 	View ViewFunc[T]
+	// Authorizer decides who may upgrade the connection of a stream. Without it, nobody may.
+	Authorizer authorizer.Authorizer
 }
 
 // get returns the object as the request's user sees it, so that a method cannot reveal a hidden field by accident.

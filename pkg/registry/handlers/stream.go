@@ -10,12 +10,17 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
+	"k8s.io/apiserver/pkg/endpoints/filters"
+	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
+	"k8s.io/streaming/pkg/httpstream"
 )
 
 // lastWriteTimeout is how long a client may take to read the rest of a stream whose context is done.
@@ -65,7 +70,7 @@ func (s *stream[T, Options]) NewConnectOptions() (runtime.Object, bool, string) 
 }
 
 // Connect implements rest.Connecter. Admission has already run.
-func (s *stream[T, Options]) Connect(ctx context.Context, name string, options runtime.Object, _ rest.Responder) (http.Handler, error) {
+func (s *stream[T, Options]) Connect(ctx context.Context, name string, options runtime.Object, responder rest.Responder) (http.Handler, error) {
 	// A proxy that joins the subpath to a URL would leave that URL's directory.
 	if info, ok := request.RequestInfoFrom(ctx); ok && slices.Contains(info.Parts, "..") {
 		return nil, apierrors.NewBadRequest(`the path must not contain ".."`)
@@ -77,18 +82,56 @@ func (s *stream[T, Options]) Connect(ctx context.Context, name string, options r
 	if err := s.parent.validate(ctx, name, options); err != nil {
 		return nil, err
 	}
-	handler, err := call(ctx, func() (http.Handler, error) {
-		handler, err := s.method(ctx, obj, options.(Options))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		handler, err := s.open(ctx, r, obj, options.(Options))
+		if err != nil {
+			responder.Error(err)
+			return
+		}
+		serveStream(handler, w, r.WithContext(ctx))
+	}), nil
+}
+
+// open calls the stream's method, if the user may send this request.
+func (s *stream[T, Options]) open(ctx context.Context, r *http.Request, obj T, options Options) (http.Handler, error) {
+	if httpstream.IsUpgradeRequest(r) || r.Header.Get("Upgrade") != "" {
+		if err := s.authorizeUpgrade(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return call(ctx, func() (http.Handler, error) {
+		handler, err := s.method(ctx, obj, options)
 		if handler == nil && err == nil {
 			err = errors.New("the stream's method returned neither a handler nor an error")
 		}
 		return handler, err
 	})
-	if err != nil {
-		return nil, err
-	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serveStream(handler, w, r.WithContext(ctx)) }), nil
 }
+
+// authorizeUpgrade requires the verb create, as pods/exec does. A WebSocket starts with GET, but then carries the client's input.
+func (s *stream[T, Options]) authorizeUpgrade(ctx context.Context) error {
+	requested, err := filters.GetAuthorizerAttributes(ctx)
+	if err != nil || requested.GetVerb() == "create" {
+		return err
+	}
+	if s.parent.Authorizer == nil {
+		return apierrors.NewInternalError(errors.New(`the generated code cannot authorize an upgrade; run "go generate ./..." and rebuild`))
+	}
+	attributes := creation{requested}
+	decision, reason, err := s.parent.Authorizer.Authorize(ctx, attributes)
+	switch {
+	case decision == authorizer.DecisionAllow:
+		return nil
+	case err != nil:
+		return apierrors.NewInternalError(err)
+	}
+	return responsewriters.ForbiddenStatusError(attributes, strings.TrimSuffix("upgrading the connection needs this permission; "+reason, "; "))
+}
+
+type creation struct{ authorizer.Attributes }
+
+func (creation) GetVerb() string  { return "create" }
+func (creation) IsReadOnly() bool { return false }
 
 // serveStream runs handler, and makes its writes fail once the request's context is done, even if it does not watch the context.
 func serveStream(handler http.Handler, w http.ResponseWriter, r *http.Request) {

@@ -20,6 +20,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/registry/rest"
 
@@ -93,8 +95,60 @@ func TestStreamErrors(t *testing.T) {
 		parent, container string
 		code              int
 	}{{"hidden", "", http.StatusNotFound}, {"shown", "invalid", http.StatusUnprocessableEntity}, {"shown", "", http.StatusInternalServerError}} {
-		if _, err := stream.(rest.Connecter).Connect(ctx, c.parent, &corev1.PodLogOptions{Container: c.container}, nil); statusCode(err) != c.code {
+		if err := openStream(ctx, stream, c.parent, c.container, nil); statusCode(err) != c.code {
 			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
+type errorResponder struct {
+	rest.Responder
+	err error
+}
+
+func (r *errorResponder) Error(err error) { r.err = err }
+
+// openStream returns the error that the client gets.
+func openStream(ctx context.Context, stream rest.Storage, name, container string, header http.Header) error {
+	responder := &errorResponder{}
+	handler, err := stream.(rest.Connecter).Connect(ctx, name, &corev1.PodLogOptions{Container: container}, responder)
+	if err != nil {
+		return err
+	}
+	handler.ServeHTTP(httptest.NewRecorder(), &http.Request{Method: http.MethodGet, Header: header})
+	return responder.err
+}
+
+func TestStreamUpgradeNeedsCreate(t *testing.T) {
+	webSocket := http.Header{"Connection": {"keep-alive, Upgrade"}, "Upgrade": {"websocket"}}
+	for name, c := range map[string]struct {
+		user, verb string
+		header     http.Header
+		code       int
+	}{
+		"a reader":                     {"reader", "get", nil, 0},
+		"a reader's WebSocket":         {"reader", "get", webSocket, http.StatusForbidden},
+		"a reader's WebSocket, /watch": {"reader", "watch", webSocket, http.StatusForbidden},
+		"only the header Upgrade":      {"reader", "get", http.Header{"Upgrade": {"SPDY/3.1"}}, http.StatusForbidden},
+		"a writer's WebSocket":         {"writer", "get", webSocket, 0},
+		"a POST, which was authorized": {"reader", "create", webSocket, 0},
+	} {
+		ctx, parent := newParent(t)
+		ctx = request.WithRequestInfo(request.WithUser(ctx, &user.DefaultInfo{Name: c.user}),
+			&request.RequestInfo{IsResourceRequest: true, Verb: c.verb, APIVersion: "v1", Namespace: "a", Resource: "secrets", Subresource: "exec", Name: "shown"})
+		parent.Authorizer = authorizer.AuthorizerFunc(func(_ context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
+			if a.GetUser().GetName() == "writer" && a.GetVerb() == "create" && a.GetSubresource() == "exec" && a.GetName() == "shown" {
+				return authorizer.DecisionAllow, "", nil
+			}
+			return authorizer.DecisionNoOpinion, "", nil
+		})
+		called := false
+		stream := NewStream(parent, func(context.Context, *corev1.Secret, *corev1.PodLogOptions) (http.Handler, error) {
+			called = true
+			return http.NotFoundHandler(), nil
+		})
+		if err := openStream(ctx, stream, "shown", "", c.header); statusCode(err) != c.code || called != (c.code == 0) {
+			t.Errorf("%s: got %v, and the method was called: %t; want status %d", name, err, called, c.code)
 		}
 	}
 }

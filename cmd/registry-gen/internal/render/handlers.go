@@ -5,11 +5,17 @@ package render
 
 import (
 	"errors"
+	"slices"
 	"strings"
+
+	"github.com/pinnace-io/pinnace/cmd/registry-gen/internal/declaration"
 )
 
 // HasView reports whether the resource's Handlers type has a View method.
 func (r Resource) HasView() bool { return r.Package.Handlers != nil && r.Package.Handlers.View }
+
+// HasStream reports whether one of the resource's subresources is a stream.
+func (r Resource) HasStream() bool { return slices.ContainsFunc(r.Handlers, declaration.Handler.Stream) }
 
 // WiredMethods returns the optional methods of Handlers that the generated storage calls.
 func (r Resource) WiredMethods() []string {

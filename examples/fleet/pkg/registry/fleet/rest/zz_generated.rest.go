@@ -76,6 +76,7 @@ func (p Provider) shipStorage(getter generic.RESTOptionsGetter) (map[string]rest
 		Scheme:       p.Scheme,
 		GroupVersion: p.GroupVersion,
 		Handlers:     &resourceHandlers,
+		Authorizer:   p.Authorizer,
 		Clock:        p.Clock,
 	})
 	if err != nil {

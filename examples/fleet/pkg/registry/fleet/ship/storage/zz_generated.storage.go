@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -36,6 +37,8 @@ type Config struct {
 	GroupVersion schema.GroupVersion
 	// Handlers has the hand-written methods that serve requests.
 	Handlers *ship.Handlers
+	// Authorizer decides who may upgrade the connection of a stream.
+	Authorizer authorizer.Authorizer
 	// Clock provides the ages in table output.
 	Clock clock.PassiveClock
 }
@@ -277,10 +280,11 @@ func statusConditions(obj *fleetv1.Ship) []metav1.Condition {
 // parent describes ships to their actions and streams.
 func (c Config) parent(getter rest.Getter) generichandlers.Parent[*fleetv1.Ship] {
 	return generichandlers.Parent[*fleetv1.Ship]{
-		Scheme:   c.Scheme,
-		Resource: c.GroupVersion.WithResource("ships"),
-		Getter:   getter,
-		View:     genericview.New(c.Scheme, c.Handlers.View).Apply,
+		Scheme:     c.Scheme,
+		Resource:   c.GroupVersion.WithResource("ships"),
+		Getter:     getter,
+		Authorizer: c.Authorizer,
+		View:       genericview.New(c.Scheme, c.Handlers.View).Apply,
 	}
 }
 
