@@ -42,6 +42,7 @@ func (p *Project) Files() (map[string][]byte, error) {
 		"main_test.go":                         "main_test.go",
 		"sample.yaml":                          "sample.yaml",
 		"deploy/kustomization.yaml":            "kustomization.yaml",
+		"deploy/priority-levels.yaml":          "priority-levels.yaml",
 		"deploy/rbac.yaml":                     "rbac.yaml",
 		"deploy/server.yaml":                   "server.yaml",
 		path.Join(apis, "doc.go"):              "doc.go",
