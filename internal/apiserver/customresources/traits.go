@@ -11,6 +11,7 @@ import (
 
 // The controller that deletes a definition reports its progress in the status. This kind has no declaration in pkg/apis.
 var _ = storagetraits.Declare[*apiextensions.CustomResourceDefinition](storagetraits.Traits{
+	Compiled: true,
 	Maintenance: func(w storagetraits.Write) bool {
 		return w.ByServer && w.Object.(*apiextensions.CustomResourceDefinition).DeletionTimestamp != nil
 	},

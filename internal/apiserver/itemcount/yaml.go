@@ -5,7 +5,9 @@ package itemcount
 
 import (
 	"bytes"
+	"errors"
 
+	yamlv2 "go.yaml.in/yaml/v2"
 	"go.yaml.in/yaml/v3"
 )
 
@@ -34,6 +36,14 @@ func MayHaveAliases(data []byte) bool {
 
 // MayHideItems reports whether a YAML document can have escapes or tags, which can spell a key with items that YAMLBound misses.
 func MayHideItems(data []byte) bool { return bytes.ContainsAny(data, `\!`) }
+
+// HandlerParsesYAML reports whether the parser of k8s.io/apiserver, which is not that of YAML, accepts a document's syntax. It
+// expands no alias.
+func HandlerParsesYAML(data []byte) bool {
+	err := yamlv2.Unmarshal(data, new(bool)) // decoding stops at the root, which has another type
+	_, isParsed := errors.AsType[*yamlv2.TypeError](err)
+	return isParsed || err == nil
+}
 
 // YAML counts a YAML document as if its aliases were expanded. Unlike the other methods it parses the document, which takes
 // memory in proportion to YAMLBound.

@@ -23,6 +23,8 @@ type Traits struct {
 	IndexWatchesByName bool
 	// NoCountPolling stops the periodic count of the objects in etcd.
 	NoCountPolling bool
+	// Compiled means that the server keeps structures for each item of an object, such as the schemas and validators of a definition.
+	Compiled bool
 	// Essential selects the writes that are refused last when the database is full: those that end access, rotate CAs or keep the
 	// server running. It must not select writes with which an ordinary user could fill the reserve.
 	Essential func(Write) bool

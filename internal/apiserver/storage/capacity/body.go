@@ -102,11 +102,10 @@ func (g *Guard) countYAML(ctx context.Context, body []byte, memory *reservation)
 		return bound, nil
 	}
 	if bound.Items > 2*g.maxItems() {
-		return bound, tooLarge("a YAML body can have at most %d of the characters \",:-?[{\", and this one has %d. Send JSON instead",
-			2*g.maxItems(), bound.Items-1)
+		return bound, tooMuchPunctuation("", 2*g.maxItems(), bound)
 	}
 	if memory != nil {
-		if err := memory.setBody(ctx, bound.Items*yamlNodeBytes); err != nil {
+		if err := reserveParsing(ctx, memory, bound); err != nil {
 			return bound, err
 		}
 	}
@@ -114,12 +113,27 @@ func (g *Guard) countYAML(ctx context.Context, body []byte, memory *reservation)
 	switch {
 	case err == nil:
 		return count, nil
+	case !itemcount.HandlerParsesYAML(body): // it responds as kube-apiserver does, before it decodes any item
+		return itemcount.Count{Bytes: bound.Bytes}, nil
 	case aliases: // the handler's parser is another one, and might expand them
 		return bound, apierrors.NewBadRequest(err.Error())
 	case hides:
 		bound.Items = max(bound.Items, int64(len(body)/2))
 	}
 	return bound, nil
+}
+
+// reserveParsing reserves the memory to parse YAML. Until then, punctuation in text cannot be told from items.
+func reserveParsing(ctx context.Context, r *reservation, bound itemcount.Count) error {
+	if allowed := percentOfLimit(maxBodyPercent) / yamlNodeBytes; bound.Items > allowed && !r.own {
+		return tooMuchPunctuation("with "+memory.DescribeLimit()+", ", allowed-1, bound)
+	}
+	return withFormatAdvice(r.setBody(ctx, bound.Items*yamlNodeBytes))
+}
+
+func tooMuchPunctuation(condition string, allowed int64, bound itemcount.Count) error {
+	return tooLarge("%sa YAML body can have at most %d of the characters \",:-?[{\", even in text, and this one has %d. Send JSON instead",
+		condition, allowed, bound.Items-1)
 }
 
 func tooLarge(format string, args ...any) error {

@@ -100,7 +100,8 @@ func TestItemLimitWithoutMemoryLimit(t *testing.T) {
 		"a few aliases":            {g, ada, runtime.ContentTypeYAML, aliases("[1, 2]", 100), http.StatusOK},
 		"aliases of a list":        {g, ada, runtime.ContentTypeYAML, aliases("["+strings.Repeat("0,", 5000)+"]", 60), http.StatusRequestEntityTooLarge},
 		"aliases of a text":        {g, ada, runtime.ContentTypeYAML, aliases(strings.Repeat("x", 10_000), 400), http.StatusRequestEntityTooLarge},
-		"malformed, with aliases":  {g, ada, runtime.ContentTypeYAML, aliases("[", 1), http.StatusBadRequest},
+		"malformed, with aliases":  {g, ada, runtime.ContentTypeYAML, aliases("[", 1), http.StatusOK}, // the handler refuses it
+		"a script, and a tab":      {g, ada, runtime.ContentTypeYAML, []byte("a: ls * && b\nc:\n\td: e"), http.StatusOK},
 		"a script in applied JSON": {g, ada, "application/apply-patch+yaml", []byte(`{"a": "ls *a &a"}`), http.StatusOK},
 	} {
 		for _, length := range []int{len(tt.body), -1} {

@@ -174,6 +174,10 @@ func (g *Guard) serveWithinLimit(w http.ResponseWriter, r *http.Request, info *r
 		defer cancel()
 		r = r.WithContext(ctx)
 	}
+	if state.items.relocates {
+		g.serveCopies(w, r, next, s)
+		return
+	}
 	next.ServeHTTP(w, r)
 }
 

@@ -108,9 +108,9 @@ func (m *memorySource) reclaim(context.Context) {
 	runtime.GC()
 }
 
-func (m *memorySource) refusal(used, ceiling int64) error {
-	return insufficientStorage("not enough memory: %d MiB are in use, and %s allows %d MiB for this request. "+
-		"Delete objects, close watches, or raise the limit", used>>20, memory.DescribeLimit(), ceiling>>20)
+func (m *memorySource) refusal(size, used, ceiling int64) error {
+	return insufficientStorage("not enough memory: this request needs an estimated %s beyond the %s in use, and %s allows %d MiB in total. "+
+		"Delete objects, close watches, or raise the limit", describeSize(size), describeSize(used), memory.DescribeLimit(), ceiling>>20)
 }
 
 // Run trims the event histories of the watch caches until ctx is done. Trimming during requests would not be enough, because

@@ -40,8 +40,8 @@ type usageSource interface {
 	read(ctx context.Context) (reading, bool)
 	// reclaim frees as much as possible, so that the next reading is exact. It is not called concurrently.
 	reclaim(ctx context.Context)
-	// refusal returns the error for a request that would exceed ceiling.
-	refusal(used, ceiling int64) error
+	// refusal returns the error for a request of size bytes that would exceed ceiling.
+	refusal(size, used, ceiling int64) error
 }
 
 // meter admits requests while its source (memory or etcd) has space for them. Usage measurements lag behind, so the meter adds
@@ -101,7 +101,7 @@ func (m *meter) admit(ctx context.Context, size int64, p priority) error {
 		}
 	}
 	if used, ceiling, ok := m.tryReserve(size, p); !ok {
-		return m.source.refusal(used, ceiling)
+		return m.source.refusal(size, used, ceiling)
 	}
 	return nil
 }
@@ -185,6 +185,14 @@ func (m *meter) reclaim(ctx context.Context) {
 	}
 	close(reclaimDone)
 	time.Sleep(max(m.minPause, reclaimPauseFactor*time.Since(started)))
+}
+
+// describeSize rounds up, so that a request that does not fit never reads as if it did.
+func describeSize(size int64) string {
+	if size < 1<<20 {
+		return fmt.Sprintf("%d KiB", (size+1<<10-1)>>10)
+	}
+	return fmt.Sprintf("%d MiB", (size+1<<20-1)>>20)
 }
 
 // insufficientStorage returns a 507 error. Clients do not retry it automatically.

@@ -23,7 +23,7 @@ func (h *busyHeap) reclaim(context.Context) {
 	h.used.Store(110)
 }
 
-func (*busyHeap) refusal(int64, int64) error { return insufficientStorage("full") }
+func (*busyHeap) refusal(_, _, _ int64) error { return insufficientStorage("full") }
 
 func TestAdmitDuringReclaim(t *testing.T) {
 	t.Parallel()

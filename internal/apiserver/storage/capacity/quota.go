@@ -130,11 +130,11 @@ func (q *quotaSource) compactAndDefragment(ctx context.Context) error {
 	return nil
 }
 
-func (q *quotaSource) refusal(used, ceiling int64) error {
+func (q *quotaSource) refusal(size, used, ceiling int64) error {
 	remedy := "raise --etcd-quota-bytes"
 	if !q.Embedded {
 		remedy = "defragment etcd or raise its --quota-backend-bytes"
 	}
-	return insufficientStorage("database space exceeded: %d MiB are in use, and the etcd quota allows %d MiB for this write. "+
-		"The rest is reserved for revoking and deleting. Delete objects, or %s", used>>20, ceiling>>20, remedy)
+	return insufficientStorage("database space exceeded: this write needs %s beyond the %s in use, and the etcd quota allows %d MiB in total. "+
+		"The rest is reserved for revoking and deleting. Delete objects, or %s", describeSize(size), describeSize(used), ceiling>>20, remedy)
 }

@@ -54,6 +54,12 @@ func (r *reservation) setBody(ctx context.Context, cost int64) error {
 	return r.cover(ctx, cost, r.own)
 }
 
+func (r *reservation) bodyCost() int64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.body
+}
+
 // addStored reserves the memory for the stored object that the request reads or changes. A small request that helps to
 // delete the object is not refused, because an earlier release or a higher limit can have stored an object of any cost.
 func (r *reservation) addStored(ctx context.Context, cost int64, helpsDeletion bool) error {

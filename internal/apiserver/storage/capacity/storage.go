@@ -25,6 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/itemcount"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
+	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
 	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
@@ -325,10 +326,9 @@ func (s *guardedStorage) reserve(op *operation, data []byte) error {
 		if op.hasTTL && size > maxEventBytes && priorityOf(op, op.obj, op.old) == ordinary {
 			return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("an object that expires may have %d KiB with %s", maxEventBytes>>10, memory.DescribeLimit()))
 		}
-		// Patches can grow an object beyond what one body may have.
 		count := s.guard.Items.Stored(data)
-		if cost, allowed := updateCost(count), percentOfLimit(maxStoredPercent); cost > allowed && isUsersGrowth(op) {
-			return neverFits("an update of this object", cost, allowed)
+		if err := checkUpdatable(op, count); err != nil {
+			return err
 		}
 		// The watch cache and a controller may each keep a copy.
 		need := 2 * (memory.SizeOf(op.obj) + objectBytes)
@@ -344,6 +344,25 @@ func (s *guardedStorage) reserve(op *operation, data []byte) error {
 		op.disk = size + entryBytes
 	} else if p != essential { // attempt an essential write anyway, and let etcd reject it if it is full
 		return err
+	}
+	return nil
+}
+
+// checkUpdatable refuses to store an object that would leave no memory for its own update.
+func checkUpdatable(op *operation, count itemcount.Count) error {
+	cost := updateCost(count)
+	// Patches can grow an object beyond what one body may have.
+	if allowed := percentOfLimit(maxStoredPercent); cost > allowed && isUsersGrowth(op) {
+		return neverFits("an update of this object", cost, allowed)
+	}
+	if storagetraits.Of(op.obj).Compiled {
+		cost += itemsCost(count)
+	}
+	// Tools send the same body again, and then the request has the stored object too.
+	if state, ok := op.Value(requestKey{}).(*requestState); ok {
+		if again, allowed := state.items.bodyCost()+cost, percentOfLimit(maxBodyPercent); again > allowed && isUsersGrowth(op) {
+			return neverFits("an update of this object with the same body", again, allowed)
+		}
 	}
 	return nil
 }
