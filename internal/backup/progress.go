@@ -21,17 +21,27 @@ func (p Progress) printf(format string, args ...any) {
 	}
 }
 
+// periodic returns a function that reports at most one line in each progressPeriod, and none in the first.
+func (p Progress) periodic() func(format string, done, total int64) {
+	reported := time.Now()
+	return func(format string, done, total int64) {
+		if time.Since(reported) >= progressPeriod {
+			reported = time.Now()
+			p.printf(format, done, total)
+		}
+	}
+}
+
 // reader wraps r in a reader that reports its progress periodically and fails once ctx is done. size is the length of r in bytes.
 func (p Progress) reader(ctx context.Context, r io.Reader, size int64) io.Reader {
-	return &progressReader{ctx: ctx, r: r, progress: p, size: size, reported: time.Now()}
+	return &progressReader{ctx: ctx, r: r, report: p.periodic(), size: size}
 }
 
 type progressReader struct {
 	ctx        context.Context
 	r          io.Reader
-	progress   Progress
+	report     func(format string, done, total int64)
 	read, size int64
-	reported   time.Time
 }
 
 // Read implements io.Reader.
@@ -41,9 +51,8 @@ func (r *progressReader) Read(p []byte) (int, error) {
 	}
 	n, err := r.r.Read(p)
 	r.read += int64(n)
-	if n > 0 && time.Since(r.reported) >= progressPeriod {
-		r.reported = time.Now()
-		r.progress.printf("  %d of %d MiB", r.read>>20, r.size>>20)
+	if n > 0 {
+		r.report("  %d of %d MiB", r.read>>20, r.size>>20)
 	}
 	return n, err
 }

@@ -10,6 +10,12 @@ import (
 // KV returns an etcd client that bypasses the REST storage. The client is valid until the backend is closed.
 func (e *Embedded) KV() clientv3.KV { return e.client.KV }
 
+// Leases returns a client for the leases of keys that expire.
+func (e *Embedded) Leases() clientv3.Lease { return e.client.Lease }
+
+// Leases returns a client for the leases of keys that expire.
+func (x *External) Leases() clientv3.Lease { return x.client.Lease }
+
 // NewWatcher returns a watcher that has its own watch stream. The caller must close it.
 func (e *Embedded) NewWatcher() (clientv3.Watcher, error) {
 	client, err := e.gate.NewClient(e.etcd.Server)

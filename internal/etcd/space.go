@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// compactRevisionKey is where k8s.io/apiserver records the compacted revision for all replicas.
-	compactRevisionKey = "compact_rev_key"
+	// CompactRevisionKey is where k8s.io/apiserver records the compacted revision for all replicas.
+	CompactRevisionKey = "compact_rev_key"
 	// watchDelay is the pause before compaction. It gives watches time to read the previous values of recently changed keys. A
 	// watch is terminated if those values are already compacted.
 	watchDelay = 100 * time.Millisecond
@@ -34,14 +34,14 @@ func (e *Embedded) Compact(ctx context.Context) error { return compactAll(ctx, e
 func (x *External) Compact(ctx context.Context) error { return compactAll(ctx, x.client) }
 
 func compactAll(ctx context.Context, client *clientv3.Client) error {
-	current, err := client.Get(ctx, compactRevisionKey)
+	current, err := client.Get(ctx, CompactRevisionKey)
 	if err != nil {
 		return fmt.Errorf("compacting: %w", err)
 	}
 	revisions := []int64{current.Header.Revision}
 	// Freed pages count as free only after another commit. Force that commit by writing a key and compacting its revision too.
 	// The error is ignored because a full etcd rejects the write.
-	if put, err := client.Put(ctx, compactRevisionKey, strconv.FormatInt(revisions[0], 10)); err == nil {
+	if put, err := client.Put(ctx, CompactRevisionKey, strconv.FormatInt(revisions[0], 10)); err == nil {
 		revisions = append(revisions, put.Header.Revision)
 	}
 	time.Sleep(watchDelay)

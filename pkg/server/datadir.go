@@ -17,6 +17,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
+	"github.com/pinnace-io/pinnace/internal/progress"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -42,6 +43,16 @@ func (c *Config) openDataDir(ctx context.Context) (err error) {
 		datadir.WarnIfDiskTooSmall(logger, o.DataDir, o.QuotaBytes, datadir.FreeBytes)
 	}
 	return nil
+}
+
+// moveEmbeddedEtcd runs the move if it is asked for, and otherwise refuses the data of an unfinished one.
+func (c *Config) moveEmbeddedEtcd(ctx context.Context, external *etcd.External) error {
+	o, logger := c.options, progress.Logger(ctx)
+	move := backup.Move{DataDir: o.DataDir, Target: external, Prefix: o.Etcd.StorageConfig.Prefix, Progress: func(line string) { logger.Info(line) }}
+	if o.MoveEmbeddedEtcd {
+		return move.Run(ctx)
+	}
+	return move.Check(ctx)
 }
 
 func (c *Config) applyBackup(ctx context.Context, o options.Backup) {

@@ -6,6 +6,7 @@ package server
 import (
 	"context"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -28,6 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/authn"
 	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/controllers/roleaggregation"
 	"github.com/pinnace-io/pinnace/internal/etcd"
@@ -80,6 +82,10 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 		}
 		return m.pki.Ring(), nil
 	})
+	if errors.Is(err, binding.ErrOtherDatabase) && config.Etcd != nil && datadir.HasDatabase(m.options.DataDir) {
+		err = fmt.Errorf("%w, and %s has an embedded one: add %s to move it to this etcd, or remove --etcd-servers",
+			binding.ErrOtherDatabase, m.options.DataDir, backup.MoveFlag)
+	}
 	if err != nil {
 		return servingCert, err
 	}

@@ -94,6 +94,8 @@ func (c *Config) openEtcd(ctx context.Context) error {
 		if err := database.AwaitRestore(ctx); err != nil {
 			return err
 		}
+	} else if err := c.moveEmbeddedEtcd(ctx, external); err != nil {
+		return err
 	}
 	return c.monitorRollbacks(ctx, external)
 }

@@ -20,6 +20,9 @@ func installStandaloneChart(sh *shell) {
 	signStandalone(sh)
 	const upgrade = `helm upgrade pinnace artifacts/charts/pinnace -n pinnace-standalone --set='extraArgs={--v=1}'`
 	sh.expectError(upgrade, "would hide the stored objects")
+	const toExternal = upgrade + ` --reset-then-reuse-values --dry-run=server --set='etcd.external.servers={https://etcd.example:2379}'`
+	sh.expectError(toExternal, "add --move-embedded-etcd to extraArgs")
+	sh.run(toExternal + ` --set='extraArgs={--move-embedded-etcd}' > /dev/null`)
 	sh.preserves(`standalone get csr`+certificates, func() { sh.run(upgrade + ` --reset-then-reuse-values; ` + awaitStandalone) })
 }
 

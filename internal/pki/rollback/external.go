@@ -35,7 +35,7 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) e
 	if err != nil {
 		return fmt.Errorf("reading etcd: %w", err)
 	}
-	startup := clientv3.OpPut(h.Prefix+startupKey, Timestamp(now))
+	startup := h.NoteStartup(now)
 	bumped := wasBumped(last.Kvs, last.Header.Revision, now)
 	if !wentBack && !bumped {
 		// A full database rejects the write, and the server must start so that space can be freed.
@@ -61,6 +61,11 @@ func (h Hold) DetectRestore(ctx context.Context, now time.Time, wentBack bool) e
 	klog.FromContext(ctx).Error(nil, "WARNING: etcd was restored, so its tokens are removed and renewals are on hold; "+Remedy,
 		"removedTokens", removed, "loginsOnHold", h.WithLogins)
 	return nil
+}
+
+// NoteStartup returns the operation after which DetectRestore takes the present revision for granted.
+func (h Hold) NoteStartup(now time.Time) clientv3.Op {
+	return clientv3.OpPut(h.Prefix+startupKey, Timestamp(now))
 }
 
 // wasBumped reports whether the revision has advanced further since the last startup than writes can explain. A restore

@@ -74,6 +74,10 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
 		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
 	track(storage.Lookup("etcd-prefix"), &o.EtcdPrefixSet)
+	if o.Cluster == nil {
+		storage.BoolVar(&o.MoveEmbeddedEtcd, "move-embedded-etcd", o.MoveEmbeddedEtcd,
+			"Before starting, move the database in --data-dir to --etcd-servers, where --etcd-prefix must be empty. Does nothing after the move.")
+	}
 	o.Backup.addFlags(storage)
 	if o.Cluster != nil && o.extension.StoresNothing() {
 		// The flags remain valid, so that a server keeps starting when it stops storing its last kind.

@@ -54,6 +54,8 @@ type Options struct {
 	// EtcdPrefixSet is true if the prefix in Etcd was chosen explicitly. Otherwise a standalone server does not start if
 	// StoragePrefix holds a Kubernetes cluster.
 	EtcdPrefixSet bool
+	// MoveEmbeddedEtcd makes a standalone server move the database in DataDir to external etcd before it starts.
+	MoveEmbeddedEtcd bool
 	// Backup configures scheduled backups.
 	Backup Backup
 	// ServingNames are additional DNS names and IP addresses for the generated serving certificate.

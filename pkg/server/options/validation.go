@@ -180,6 +180,9 @@ func validateEmbedded(o *Options) []error {
 			errs = append(errs, fmt.Errorf("%s requires --etcd-servers", file.flag))
 		}
 	}
+	if o.MoveEmbeddedEtcd {
+		errs = append(errs, errors.New("--move-embedded-etcd requires --etcd-servers"))
+	}
 	switch {
 	case o.QuotaBytes < etcd.MinQuotaBackendBytes:
 		errs = append(errs, fmt.Errorf("--etcd-quota-bytes %d is too small, must be at least %d (16 MiB)", o.QuotaBytes, int64(etcd.MinQuotaBackendBytes)))

@@ -25,8 +25,7 @@ const (
 
 func (s *restorableServer) wantNoStart(t *testing.T, flag string, moreArgs ...string) {
 	t.Helper()
-	args := append([]string{"standalone", "--secure-port=0", "--data-dir=" + s.dir}, s.args...)
-	_, output := ts.RunFailing(t, append(args, moreArgs...)...)
+	_, output := ts.RunFailing(t, s.commandLine(moreArgs...)...)
 	wantMessages(t, output, `"pinnace restore"`, `"pinnace accept-loss `+flag+`"`)
 }
 

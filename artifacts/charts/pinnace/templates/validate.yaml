@@ -65,6 +65,10 @@
 {{- end }}
 {{- else if and (hasPrefix "mode=takeover" $installed) (eq .Values.mode "renamed") }}
 {{- fail (printf "changing %s to %s would hide the stored objects: pass --reset-then-reuse-values to keep the release's values, or see docs/operations/takeover.md to move to renamed groups" $installed $requested) }}
+{{- else if and (eq $installed "mode=standalone") (hasPrefix "mode=standalone," $requested) }}
+{{- if not (has "--move-embedded-etcd" .Values.extraArgs) }}
+{{- fail "the external etcd would hide the stored objects: to move them there, add --move-embedded-etcd to extraArgs" }}
+{{- end }}
 {{- else if ne $installed $requested }}
 {{- fail (printf "changing %s to %s would hide the stored objects: keep these values, for example with --reset-then-reuse-values, or uninstall the release first" $installed $requested) }}
 {{- end }}
