@@ -34,20 +34,20 @@ type moveSource struct {
 	revision  int64
 	encrypted bool
 	// keys are in the order of their last writes. A hold depends on it, because it covers the objects with earlier revisions.
-	keys []sourceKey
+	keys []embeddedKey
 	// claim and record tie the CA keys to the copy.
 	claim  binding.Claim
 	record []byte
 }
 
-type sourceKey struct {
+type embeddedKey struct {
 	name      string
 	revision  int64
 	encrypted bool
 }
 
 // isState is true for a key that is no API object. Only external etcd has those below the prefix.
-func (k sourceKey) isState() bool {
+func (k embeddedKey) isState() bool {
 	return !strings.HasPrefix(k.name, "/") && k.name != etcd.CompactRevisionKey
 }
 
@@ -68,7 +68,7 @@ func readMoveSource(ctx context.Context, embedded *etcd.Embedded, claim binding.
 			}
 			continue
 		}
-		s.keys = append(s.keys, sourceKey{name: name, revision: kv.ModRevision, encrypted: bytes.HasPrefix(kv.Value, []byte(encryptedPrefix))})
+		s.keys = append(s.keys, embeddedKey{name: name, revision: kv.ModRevision, encrypted: bytes.HasPrefix(kv.Value, []byte(encryptedPrefix))})
 	}
 	restored, err := embedded.KV().Get(ctx, rollback.RestoredKey)
 	if err != nil {
@@ -79,8 +79,8 @@ func readMoveSource(ctx context.Context, embedded *etcd.Embedded, claim binding.
 			"start the server once without --etcd-servers")
 	}
 	s.revision = restored.Header.Revision
-	s.keys = slices.DeleteFunc(s.keys, func(k sourceKey) bool { return !k.isState() && !strings.HasPrefix(k.name, s.prefix+"/") })
-	s.encrypted = slices.ContainsFunc(s.keys, func(k sourceKey) bool { return k.encrypted })
-	slices.SortFunc(s.keys, func(a, b sourceKey) int { return cmp.Compare(a.revision, b.revision) })
+	s.keys = slices.DeleteFunc(s.keys, func(k embeddedKey) bool { return !k.isState() && !strings.HasPrefix(k.name, s.prefix+"/") })
+	s.encrypted = slices.ContainsFunc(s.keys, func(k embeddedKey) bool { return k.encrypted })
+	slices.SortFunc(s.keys, func(a, b embeddedKey) int { return cmp.Compare(a.revision, b.revision) })
 	return s, nil
 }

@@ -125,6 +125,20 @@ func indirect(t reflect.Type) reflect.Type {
 	return t
 }
 
+// Versioned converts an object of an internal type, such as that of CRDs, whose own JSON would have every empty field as an item.
+func (c *Counter) Versioned(object runtime.Object) runtime.Object {
+	for _, scheme := range c.schemes {
+		kinds, _, err := scheme.ObjectKinds(object)
+		if err != nil || len(kinds) > 1 || kinds[0].Version != runtime.APIVersionInternal {
+			continue
+		}
+		if converted, err := scheme.ConvertToVersion(object, schema.GroupVersions(scheme.PrioritizedVersionsForGroup(kinds[0].Group))); err == nil {
+			return converted
+		}
+	}
+	return object
+}
+
 // typeOf returns the Go type of a kind, or nil.
 func (c *Counter) typeOf(kind schema.GroupVersionKind) reflect.Type {
 	for _, scheme := range c.schemes {

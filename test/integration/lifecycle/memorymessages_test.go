@@ -57,7 +57,7 @@ func TestRefusalsNameTheMemoryLimit(t *testing.T) {
 	}
 	const row = "    1,2,3,4,5,6,7,8,9\n"
 	want(asYAML(strings.Repeat(row, 44_000)), http.StatusRequestEntityTooLarge, "even in text, and this one has 352007. Send JSON instead")
-	want(asYAML("    ls * && b\n\tc: d\n"), http.StatusBadRequest, "error converting YAML to JSON")
+	want(asYAML("    ls * && b\n\tc: d\n"), http.StatusBadRequest, "the object provided is unrecognized (must be of type ConfigMap): yaml: line 7")
 	want(asYAML(strings.Repeat(row, 2500)), http.StatusCreated, "")
 
 	const duplicate = `[{"op":"copy","from":"/data/csv","path":"/data/copy"}]`

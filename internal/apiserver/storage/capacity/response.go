@@ -134,7 +134,7 @@ func (g *Guard) shown(ctx context.Context, item runtime.Object, state *requestSt
 	format := state.format()
 	convertor, known := g.tables.Load(schema.GroupResource{Group: state.info.APIGroup, Resource: state.info.Resource})
 	if !format.table || !known {
-		return item
+		return g.Items.Versioned(item)
 	}
 	table, err := convertor.(rest.TableConvertor).ConvertToTable(ctx, item, &metav1.TableOptions{NoHeaders: true})
 	if err != nil || len(table.Rows) != 1 {
@@ -143,7 +143,7 @@ func (g *Guard) shown(ctx context.Context, item runtime.Object, state *requestSt
 	if metadata := document.ObjectMeta(item); metadata != nil && !format.withObjects {
 		return append(table.Rows[0].Cells, metadata)
 	}
-	return append(table.Rows[0].Cells, item)
+	return append(table.Rows[0].Cells, g.Items.Versioned(item))
 }
 
 // anyConversion makes content negotiation accept response conversions, such as to a Table, as the resource endpoints do.

@@ -207,14 +207,14 @@ func (s *guardedStorage) admitStored(ctx context.Context, object runtime.Object)
 	}
 	var cost int64
 	if updates := state.info.Verb == "update" || state.info.Verb == "patch"; updates && memory.SizeOf(object) > uncountedBytes {
-		count, err := s.guard.countObject(object)
+		count, err := s.guard.countObject(s.guard.Items.Versioned(object))
 		if err != nil {
 			return err
 		}
 		cost = updateCost(count)
 	}
 	if format := state.format(); format.indented {
-		response, err := s.guard.encodingCost(object, format)
+		response, err := s.guard.encodingCost(s.guard.Items.Versioned(object), format)
 		if err != nil {
 			return err
 		}
