@@ -15,6 +15,13 @@ type loginStates struct {
 	archived, stored rollback.Logins
 	// storedRevision is the highest revision that the replaced database can have. It is 0 unless that database is complete.
 	storedRevision int64
+	// lastBump is the revision that the last restore has given to that database, which is also its time in microseconds.
+	lastBump int64
+}
+
+// forked reports whether the archive lacks the last restore of the replaced database, and is not known to precede it.
+func (s loginStates) forked() bool {
+	return s.backup.Revision < s.lastBump && (s.backup.CreatedAt.IsZero() || s.backup.CreatedAt.After(time.UnixMicro(s.lastBump)))
 }
 
 // mayLoseRevocations is false if the replaced database is a later state of the archive's, and so has all of its revocations.
@@ -23,6 +30,8 @@ func (s loginStates) mayLoseRevocations() bool {
 	case s.backup.Final:
 		return false
 	case s.storedRevision == 0 || s.storedRevision < s.backup.Revision: // it is lost, or an earlier copy
+		return true
+	case s.forked():
 		return true
 	case s.archived.ID == s.stored.ID:
 		return false

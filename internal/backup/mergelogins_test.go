@@ -17,6 +17,7 @@ func TestMergedLogins(t *testing.T) {
 	day := func(n int) time.Time { return time.Date(2027, time.January, n, 0, 0, 0, 0, time.UTC) }
 	first, second := rollback.Logins{ID: "first", RestoredAt: day(2)}, rollback.Logins{ID: "second", RestoredAt: day(4), Held: true}
 	newHold := rollback.Logins{ID: "new", RestoredAt: day(9), Held: true}
+	bump := day(2).UnixMicro()
 	backupOf := func(n int) stagedBackup { return stagedBackup{CreatedAt: day(n), Revision: 10} }
 	for name, test := range map[string]struct {
 		loginStates
@@ -31,6 +32,10 @@ func TestMergedLogins(t *testing.T) {
 		"over a rehearsal":       {loginStates{backup: backupOf(3), stored: first, storedRevision: 20}, newHold},
 		"copy before a loss":     {loginStates{backup: backupOf(3), archived: first, storedRevision: 20}, newHold},
 		"snapshot without time":  {loginStates{archived: second, stored: first, storedRevision: 20}, newHold},
+		"over a moved copy":      {loginStates{backup: backupOf(3), storedRevision: bump + 5, lastBump: bump}, newHold},
+		"before a restore":       {loginStates{backup: backupOf(1), storedRevision: bump + 5, lastBump: bump}, rollback.Logins{}},
+		"after a restore":        {loginStates{backup: stagedBackup{CreatedAt: day(3), Revision: bump}, storedRevision: bump + 5, lastBump: bump}, rollback.Logins{}},
+		"snapshot over a drill":  {loginStates{backup: stagedBackup{Revision: 10}, stored: first, storedRevision: bump + 5, lastBump: bump}, newHold},
 		"final":                  {loginStates{backup: stagedBackup{Final: true}, archived: first, stored: second}, first},
 	} {
 		got := test.merged(day(9))

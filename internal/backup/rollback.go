@@ -88,6 +88,7 @@ func (m *trustMerger) withdrawCredentials(current string, what rollback.Restored
 	}
 	now := time.Now()
 	logins.archived, logins.stored = restored.logins(), replaced.logins()
+	logins.lastBump = replaced[stagedKey].GetModRevision()
 	mergedLogins := logins.merged(now)
 	// A copy from before the archive's hold lacks the same revocations.
 	holdContinues := replaced[rollback.HoldKey] != nil || (restored[rollback.HoldKey] != nil && restored.lastHold() != replaced.lastHold())

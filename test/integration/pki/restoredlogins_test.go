@@ -135,6 +135,17 @@ func losses() map[string]loss {
 				return s.run(t, "restore", archive, "--overwrite")
 			}
 		},
+		// The standby has a higher revision than the archive, and no hold, like one that v0.10.0 has restored.
+		"standby": func(t *testing.T, s *restorableServer) func() string {
+			standby := &restorableServer{dir: t.TempDir()}
+			standby.run(t, "restore", s.backUp(t), "--final")
+			awaitNextSecond()
+			archive := s.backUp(t)
+			return func() string {
+				s.dir = standby.dir
+				return s.run(t, "restore", archive, "--overwrite")
+			}
+		},
 	}
 }
 
