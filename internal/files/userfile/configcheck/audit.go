@@ -56,6 +56,9 @@ func (r *Resources) checkAudited(path *field.Path, audited audit.GroupResources)
 			return `matches nothing; "*" includes subresources`
 		}
 		plural, subresource, found := strings.Cut(name, "/")
+		if r.isOnlyInKube(plural) {
+			return "" // published policies have such mistakes, which change nothing here
+		}
 		if reason := r.mismatch(audited.Group, plural); reason != "" || !found {
 			return reason
 		}

@@ -22,7 +22,8 @@ import (
 )
 
 const (
-	wildcard = "*"
+	wildcard  = "*"
+	ownDomain = "pinnace.dev"
 	// unregistered are the resources of kube-apiserver that client-go has no type for, and the removed ones that files for several
 	// releases still name.
 	unregistered = `customresourcedefinitions.apiextensions.k8s.io apiservices.apiregistration.k8s.io
@@ -38,11 +39,13 @@ type Resources struct {
 	plurals map[string]sets.Set[string]
 	// renamed maps the original name of a served resource, and that of its group's wildcard, to the group that it is served in.
 	renamed map[schema.GroupResource]string
+	// served maps the plural of each resource of this server to its original group.
+	served map[string]string
 }
 
 // KubeResources returns the resources of kube-apiserver, whether or not this server has them.
 func KubeResources() *Resources {
-	r := &Resources{plurals: map[string]sets.Set[string]{}, renamed: map[schema.GroupResource]string{}}
+	r := &Resources{plurals: map[string]sets.Set[string]{}, renamed: map[schema.GroupResource]string{}, served: map[string]string{}}
 	// A test in the same process may have added its own kinds to client-go's scheme.
 	kinds := runtime.NewScheme()
 	utilruntime.Must(scheme.AddToScheme(kinds))
@@ -62,6 +65,7 @@ func KubeResources() *Resources {
 // AddServed adds a resource of this server, by its original name. suffix is the value of --api-group-suffix.
 func (r *Resources) AddServed(resource schema.GroupResource, suffix string) {
 	r.add(resource)
+	r.served[resource.Resource] = resource.Group
 	if group := kubegroups.WithSuffix(resource.Group, suffix); group != resource.Group {
 		r.add(schema.GroupResource{Group: group, Resource: resource.Resource})
 		r.renamed[resource] = group
@@ -74,6 +78,12 @@ func (r *Resources) add(resource schema.GroupResource) {
 		r.plurals[resource.Group] = sets.New[string]()
 	}
 	r.plurals[resource.Group].Insert(resource.Resource)
+}
+
+// isOnlyInKube reports whether kube-apiserver has a resource of that name, and this server has none.
+func (r *Resources) isOnlyInKube(plural string) bool {
+	_, isServed := r.served[plural]
+	return !isServed && slices.ContainsFunc(slices.Collect(maps.Values(r.plurals)), func(plurals sets.Set[string]) bool { return plurals.Has(plural) })
 }
 
 // mismatch returns why no resource can have this name, or "". The group and the plural can be "*".
@@ -97,8 +107,13 @@ func (r *Resources) mismatch(group, plural string) string {
 }
 
 func (r *Resources) groupMismatch(group, plural string) string {
-	if group == wildcard {
+	if _, isSingular := r.served[plural+"s"]; group == wildcard && isSingular {
+		return fmt.Sprintf("use the plural %q", plural+"s")
+	} else if group == wildcard {
 		return ""
+	}
+	if right, isServed := r.served[plural]; isServed && isReserved(group) && group != kubegroups.WithSuffix(right, ownDomain) {
+		return fmt.Sprintf("%s is in the API group %q, not in %q", plural, right, group)
 	}
 	// The group of a CRD must have a dot.
 	if !strings.Contains(group, ".") || len(validation.IsDNS1123Subdomain(group)) > 0 {
@@ -112,6 +127,12 @@ func (r *Resources) groupMismatch(group, plural string) string {
 		}
 	}
 	return ""
+}
+
+// isReserved is true for the groups in which no other project repeats the name of a built-in resource. Those of metrics do.
+func isReserved(group string) bool {
+	inDomain := func(domain string) bool { return strings.HasSuffix("."+group, "."+domain) }
+	return inDomain(ownDomain) || (inDomain("k8s.io") && !inDomain("metrics.k8s.io"))
 }
 
 // isTypo reports whether one character is added, missing or replaced in a name, or two neighbors are swapped.
