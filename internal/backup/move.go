@@ -49,6 +49,8 @@ type Move struct {
 
 func (m Move) key(relative string) string { return m.Prefix + "/" + relative }
 
+func (m Move) recordKey() string { return etcdkeys.Binding(m.Prefix, pkiv1alpha1.GroupName) }
+
 // Check fails if the target has the incomplete data of a move.
 func (m Move) Check(ctx context.Context) error {
 	unfinished, err := m.unfinished(ctx)
@@ -74,6 +76,11 @@ func (m Move) Run(ctx context.Context) error {
 	}
 	if !datadir.HasDatabase(m.DataDir) {
 		return m.Check(ctx)
+	}
+	if unfinished == nil || binding.ParseClaim(unfinished).Database != claim.Database {
+		if err := m.checkUnused(ctx, claim); err != nil {
+			return fmt.Errorf("%s: %w", MoveFlag, err)
+		}
 	}
 	var marker []byte
 	offline := offlineEtcd{scratchDirs: []string{os.TempDir()}, freeBytes: datadir.FreeBytes, progress: m.Progress}
@@ -103,6 +110,34 @@ func (m Move) unfinished(ctx context.Context) ([]byte, error) {
 	return response.Kvs[0].Value, nil
 }
 
+// checkUnused comes before the other checks, whose remedies would be in vain.
+func (m Move) checkUnused(ctx context.Context, claim binding.Claim) error {
+	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
+	defer cancel()
+	found, err := m.Target.KV().Txn(ctx).Then(
+		clientv3.OpGet(m.key(""), clientv3.WithPrefix(), clientv3.WithCountOnly()), clientv3.OpGet(m.recordKey())).Commit()
+	if err != nil {
+		return fmt.Errorf("reading %s: %w", m.Target, err)
+	}
+	keys := found.Responses[0].GetResponseRange().GetCount()
+	for _, record := range found.Responses[1].GetResponseRange().GetKvs() {
+		if claim.Names(record.Value) {
+			return fmt.Errorf("%s in %s already has this server's database, so the one in %s is a copy: remove the flag, and move that directory away",
+				m.Prefix, m.Target, filepath.Join(m.DataDir, datadir.EtcdDir))
+		} else if string(record.Value) == binding.RefusedRecord {
+			keys--
+		}
+	}
+	if keys > 0 {
+		return m.inUse()
+	}
+	return nil
+}
+
+func (m Move) inUse() error {
+	return fmt.Errorf("%s in %s is in use: choose another --etcd-prefix, or another etcd", m.Prefix, m.Target)
+}
+
 // copyDatabase returns the value of moveKey. It checks everything that it can before its first write.
 func (m Move) copyDatabase(ctx context.Context, embedded *etcd.Embedded, claim binding.Claim, unfinished []byte) ([]byte, error) {
 	m.Progress.printf("Reading the embedded database")
@@ -121,7 +156,7 @@ func (m Move) copyDatabase(ctx context.Context, embedded *etcd.Embedded, claim b
 	if err := target.checkRevision(ctx, source.revision); err != nil {
 		return nil, err
 	}
-	if unfinished != nil && binding.ParseClaim(unfinished).Database == claim.Database {
+	if unfinished != nil {
 		m.Progress.printf("Discarding the data of an interrupted move")
 		err = target.restart(ctx, string(unfinished))
 	} else {
@@ -136,7 +171,7 @@ func (m Move) copyDatabase(ctx context.Context, embedded *etcd.Embedded, claim b
 	if err := target.copyKeys(ctx, source); err != nil {
 		return nil, err
 	}
-	return marker, target.commit(ctx, clientv3.OpPut(etcdkeys.Binding(m.Prefix, pkiv1alpha1.GroupName), string(source.record)))
+	return marker, target.commit(ctx, clientv3.OpPut(m.recordKey(), string(source.record)))
 }
 
 // finish can be repeated. It sets the embedded database aside, so that no backup takes it for the server's data.

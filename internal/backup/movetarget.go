@@ -14,8 +14,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
-	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 const (
@@ -71,14 +69,14 @@ func (t moveTarget) revision(ctx context.Context) (int64, error) {
 
 // reserve writes moveKey if the prefix is empty.
 func (t moveTarget) reserve(ctx context.Context) error {
-	record := etcdkeys.Binding(t.Prefix, pkiv1alpha1.GroupName)
+	record := t.recordKey()
 	if _, err := t.txn(ctx, clientv3.Compare(clientv3.Value(record), "=", binding.RefusedRecord), clientv3.OpDelete(record)); err != nil {
 		return err
 	}
 	isEmpty := clientv3.Compare(clientv3.CreateRevision(t.key("")), "=", 0).WithPrefix()
 	response, err := t.txn(ctx, isEmpty, clientv3.OpPut(t.key(moveKey), t.marker))
 	if err == nil && !response.Succeeded {
-		return fmt.Errorf("%s in %s is in use: choose another --etcd-prefix, or another etcd", t.Prefix, t.Target)
+		return t.inUse()
 	}
 	return err
 }
@@ -96,7 +94,7 @@ func (t moveTarget) checkRevision(ctx context.Context, source int64) error {
 	current, err := t.revision(ctx)
 	if err == nil && source-current > maxRevisionGap {
 		return fmt.Errorf("resource versions would go back from %d to %d: restore the members of %s from a snapshot, "+
-			`with "etcdutl snapshot restore --bump-revision=%[1]d --mark-compacted"`, source, current, t.Target)
+			`with "etcdutl snapshot restore --bump-revision=%d --mark-compacted"`, source, current, t.Target, source-current)
 	}
 	return err
 }

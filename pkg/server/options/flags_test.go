@@ -31,6 +31,7 @@ func wantFlags() map[string][]string {
 			"encryption-provider-config-automatic-reload=false", "etcd-cafile=", "etcd-certfile=",
 			"etcd-compaction-interval=5m0s", "etcd-keyfile=", "etcd-prefix=/registry", "etcd-quota-bytes=8589934592",
 			"etcd-servers=[]",
+			"move-embedded-etcd=false",
 		},
 		"APIs":      {"acme-address=", "acme-serving-signer=pinnace.dev/serving", "acme-url=", "allow-privileged=false", "certificate-record-retention=720h0m0s", "controllers=[*]", "crl-address=", "crl-lifetime=24h0m0s", "enable-custom-resources=false", "event-ttl=1h0m0s", "feature-gates=", "key-program-dir=", "signers-config="},
 		"Admission": {"disable-admission-plugins=[]", "enable-admission-plugins=[]"},

@@ -166,6 +166,7 @@ func TestMoveToExternalEtcd(t *testing.T) {
 	s.wantNoStart(t, "--database")
 	s.putBackMoved(t)
 	s.wantNoStart(t, "--database")
+	s.refuses(t, "already has this server's database", etcdFlag(etcd), moveFlag)
 }
 
 func (s *restorableServer) putBackMoved(t *testing.T) {
