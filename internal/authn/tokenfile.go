@@ -35,11 +35,10 @@ var (
 	emptyFirstCell = regexp.MustCompile(`^;[^;\s][^;]*;`)
 	// replacedValue matches a rounded number, a formula's error in any language, and what Export-Csv writes for a list.
 	replacedValue = regexp.MustCompile(`^(\d([.,]\d+)?E\+\d+|#[¿¡]?\p{Lu}+(/0)?[?!]|#N/A|System\.(\w+\[\]|Collections\..*))$`)
-	// placeholder matches a variable, a name in punctuation such as __TOKEN__, and punctuation alone.
-	placeholder = regexp.MustCompile(`^[$%{<]|\$[{(]|\$[A-Z][A-Z0-9_]{3}|\{\{|^(__\w+__|[@\[(]+[\w.-]+[@\])]+|[\pP\pS]+)$`)
-	// A token looks random if it has three digits or 32 characters, and neither starts with a word nor has one for a token.
-	randomToken = regexp.MustCompile(`\d.*\d.*\d|.{32}`)
-	wordyToken  = regexp.MustCompile(`^\pL\p{Ll}{2,}[-_ ]|(?i)token|secret|password`)
+	// placeholder matches the start of a variable, a name in punctuation such as __TOKEN__, and punctuation alone.
+	placeholder = regexp.MustCompile(`^([$%{<]|(__\w+__|[@\[(]+[\w.-]+[@\])]+|[\pP\pS]+)$)`)
+	variable    = regexp.MustCompile(`\$([{(]|[A-Z][A-Z0-9_]{3})`)
+	firstWord   = regexp.MustCompile(`^\pL\p{Ll}{2,}[-_ ]`)
 	// columnName has a group for each column, which matches its names in lowercase and without punctuation.
 	columnName = regexp.MustCompile(`^(?:((?:bearer|api|auth|access|static)?(?:tokens?|password|secret|key)|column1|h1)|` +
 		`((?:user)?(?:users?|name|login|email)|column2|h2)|((?:user)?u{0,2}id|column3|h3)|((?:user)?(?:groups?|roles?|(?:group\d)+)|column4|h4))$`)
@@ -160,7 +159,7 @@ func (p *tokenParser) split(line string, separator rune) (row, error) {
 // checkHeader recognizes the standard header, and rejects what may be another one, whose first name would become a token.
 func (r row) checkHeader(isFirst bool) (isHeader bool, err error) {
 	token, uid := r.values[tokenColumn], r.values[uidColumn]
-	if len(token) >= 16 && randomToken.MatchString(token) && !wordyToken.MatchString(token) {
+	if looksRandom(token) {
 		return false, nil
 	}
 	known, isStandard, isWords, isCapitalized := 0, true, r.values[nameColumn] != uid, true
@@ -185,6 +184,12 @@ func (r row) checkHeader(isFirst bool) (isHeader bool, err error) {
 	return isStandard, nil
 }
 
+// looksRandom is true for a token that is too long for the name of a column, and has no word.
+func looksRandom(token string) bool {
+	isLong := len(token) >= 32 || (len(token) >= 16 && strings.ContainsAny(token, "0123456789"))
+	return isLong && !firstWord.MatchString(token) && !strings.Contains(strings.ToLower(token), "token")
+}
+
 // columnNamed returns the column that a header means by a name, or -1.
 func columnNamed(name string) int {
 	name = strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return strings.ContainsRune(" _-,", r) }), "")
@@ -205,7 +210,7 @@ func (p *tokenParser) checkToken(line string, r row) error {
 	switch {
 	case token == "", r.values[nameColumn] == "":
 		return errors.New(`the token and the user name must not be empty; to skip a line, start it with "#"`)
-	case placeholder.MatchString(token):
+	case placeholder.MatchString(token), variable.MatchString(token), strings.Contains(token, "{{"):
 		return errors.New("the token is or contains a placeholder; replace it with a random token of letters and digits")
 	case strings.ContainsFunc(token, unicode.IsSpace):
 		return errors.New("the token contains a space")
