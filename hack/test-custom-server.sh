@@ -11,7 +11,7 @@ source "$(dirname "$0")/lib.sh"
 
 # The tests of the root module that build a server.
 run env PINNACE_TEST_EXTENDED=1 PATH="$PATH:$KUBEBUILDER_ASSETS" go test -vet=off -timeout=45m "$@" \
-  -run 'TestGeneratedServerWorks|TestExistingTypesAreServed|TestReservedNamesAreServed|TestAddingAResource' ./cmd/registry-gen/internal/codegen ./test/integration/docs
+  -run 'TestGeneratedServerWorks|TestExistingTypesAreServed|TestReservedNamesAreServed|TestAddingAResource|TestCustomAPITutorial' ./cmd/registry-gen/internal/codegen ./test/integration/docs
 
 module=github.com/pinnace-io/pinnace
 checkout=$PWD

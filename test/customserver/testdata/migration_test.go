@@ -147,7 +147,7 @@ func newMigration(t *testing.T) *migration {
 	// Step 1.
 	require.NoError(t, os.CopyFS(filepath.Join(m.dir, "config"), os.DirFS("config")))
 	require.NoError(t, os.Mkdir(filepath.Join(m.dir, "deploy"), 0o700))
-	for _, name := range []string{"kustomization.yaml", "rbac.yaml", "server.yaml"} {
+	for _, name := range []string{"kustomization.yaml", "priority-levels.yaml", "rbac.yaml", "server.yaml"} {
 		var out strings.Builder
 		scaffold := template.Must(template.ParseFiles(filepath.Join(*checkout, "cmd/registry-gen/internal/scaffold/templates", name+".tmpl")))
 		require.NoError(t, scaffold.Execute(&out, map[string]string{"Name": "lights", "Group": "lights.example.com", "Version": "v1"}))

@@ -61,8 +61,9 @@ func TestCustomAPITutorial(t *testing.T) {
 
 	// Compile the generated module's tests without linking them, to avoid linking the server a second time.
 	inTerminal("go list -export -test .")
-	if manifests := inModule(t, dir, "kubectl kustomize deploy"); !strings.Contains(manifests, "name: v1alpha1.toys.example.com") {
-		t.Errorf("the manifests have no APIService:\n%s", manifests)
+	if manifests := inModule(t, dir, "kubectl kustomize deploy"); !strings.Contains(manifests, "name: v1alpha1.toys.example.com") ||
+		!strings.Contains(manifests, "kind: PriorityLevelConfiguration") {
+		t.Errorf("the manifests lack the APIService or the priority level:\n%s", manifests)
 	}
 	if help := inModule(t, dir, `env $(sed -n 's/^ENV //p' Dockerfile) ./server backup --help`); !strings.Contains(help, "/data/toys") {
 		t.Errorf("backup does not default to the image's data directory:\n%s", help)
@@ -70,4 +71,31 @@ func TestCustomAPITutorial(t *testing.T) {
 	if files := inModule(t, dir, "grep -rIl 'The Pinnace Authors' . || true"); files != "" {
 		t.Errorf("files with Pinnace's copyright notice:\n%s", files)
 	}
+	t.Run("a new View fails the module's test until it is generated", func(t *testing.T) {
+		require.Extended(t)
+		const test = "go test -vet=off -ldflags=-s -run=TestGeneratedCodeIsCurrent ."
+		inModule(t, dir, test)
+		handlers := filepath.Join(dir, "pkg/registry/toys/robot/handlers.go")
+		require.NoError(t, os.MkdirAll(filepath.Dir(handlers), 0o700))
+		require.NoError(t, os.WriteFile(handlers, []byte(hidingView), 0o600))
+		if output := inModule(t, dir, "! "+test); !strings.Contains(output, `run "go generate"`) {
+			t.Errorf("the failure gives no remedy:\n%s", output)
+		}
+		inModule(t, dir, "go generate && "+test)
+	})
 }
+
+const hidingView = `package robot
+
+import (
+	"context"
+
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"example.com/toys/pkg/apis/toys/v1alpha1"
+)
+
+type Handlers struct{}
+
+func (Handlers) View(context.Context, user.Info, *v1alpha1.Robot) *v1alpha1.Robot { return nil }
+`
