@@ -36,6 +36,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
+	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
@@ -47,7 +48,7 @@ const (
 
 	// The finalizer and annotations on a source DaemonSet.
 	finalizer        = prefix + "native-daemonset"
-	recordAnnotation = prefix + "record"
+	recordAnnotation = privileged.RecordAnnotation
 	adoptAnnotation  = prefix + "adopt"
 
 	// The label and annotations on the native copy of a DaemonSet.

@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	recordAnnotation = "projection.pinnace.dev/record"
+	recordAnnotation = privileged.RecordAnnotation
 	maxPending       = 30 * time.Second
 )
 

@@ -19,6 +19,16 @@ import (
 // ConditionProjected is the condition that a DaemonSet gets on a server with projection.
 const ConditionProjected appsv1.DaemonSetConditionType = "Projected"
 
+// RecordAnnotation holds projection's signed record of a source.
+const RecordAnnotation = "projection.pinnace.dev/record"
+
+// WasProjected needs more than the condition, which a DaemonSet that is only stored has too. A terminating source loses its record.
+func WasProjected(ds *appsv1.DaemonSet) bool {
+	_, hasRecord := ds.Annotations[RecordAnnotation]
+	return (hasRecord || ds.DeletionTimestamp != nil) &&
+		slices.ContainsFunc(ds.Status.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == ConditionProjected })
+}
+
 // Remedy is a warning, because the error must stay kube-apiserver's.
 const Remedy = "to allow privileged and host process containers, start Pinnace with --allow-privileged"
 

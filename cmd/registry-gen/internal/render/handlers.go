@@ -15,7 +15,9 @@ import (
 func (r Resource) HasView() bool { return r.Package.Handlers != nil && r.Package.Handlers.View }
 
 // HasStream reports whether one of the resource's subresources is a stream.
-func (r Resource) HasStream() bool { return slices.ContainsFunc(r.Handlers, declaration.Handler.Stream) }
+func (r Resource) HasStream() bool {
+	return slices.ContainsFunc(r.Handlers, declaration.Handler.Stream)
+}
 
 // WiredMethods returns the optional methods of Handlers that the generated storage calls.
 func (r Resource) WiredMethods() []string {

@@ -5,7 +5,6 @@ package daemonset
 
 import (
 	"context"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -107,17 +106,10 @@ func rollingUpdateChanged(rolling, old *appsv1.RollingUpdateDaemonSet) bool {
 // ValidateUpdate validates an update of a DaemonSet.
 func (Strategy) ValidateUpdate(ctx context.Context, ds, old *appsv1.DaemonSet) field.ErrorList {
 	// After projection is disabled, the spec that the host accepted stays valid. Otherwise nobody could remove the finalizers.
-	if ds.Generation == old.Generation && wasProjected(old) {
+	if ds.Generation == old.Generation && privileged.WasProjected(old) {
 		ctx = requestctx.With(ctx, requestctx.HostGates{})
 	}
 	return apps.ValidateDaemonSetUpdate(ctx, ds, old)
-}
-
-// wasProjected needs more than the condition, which a DaemonSet that is only stored has too. A terminating source loses its record.
-func wasProjected(ds *appsv1.DaemonSet) bool {
-	_, hasRecord := ds.Annotations["projection.pinnace.dev/record"]
-	return (hasRecord || ds.DeletionTimestamp != nil) &&
-		slices.ContainsFunc(ds.Status.Conditions, func(c appsv1.DaemonSetCondition) bool { return c.Type == privileged.ConditionProjected })
 }
 
 // WarningsOnUpdate returns warnings about the pod template if it changed.
