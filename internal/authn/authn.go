@@ -52,6 +52,10 @@ type Config struct {
 	// ConfigurationFile is the path of an optional AuthenticationConfiguration, which configures JWT issuers and anonymous access. Run
 	// reloads it when it changes.
 	ConfigurationFile string
+	// OIDC, if set, is an issuer besides those of the configuration file.
+	OIDC *OIDC
+	// Webhook, if set, reviews the tokens that no other method accepts.
+	Webhook *Webhook
 	// Anonymous, if true, authenticates requests without credentials as system:anonymous. The configuration file overrides this
 	// field.
 	Anonymous bool
@@ -124,6 +128,20 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 			anonymousConfig = *configured
 		}
 		a.watchers = append(a.watchers, issuers.watcher)
+	}
+	if config.OIDC != nil {
+		issuer, err := newOIDC(ctx, config)
+		if err != nil {
+			return nil, err
+		}
+		authenticators = append(authenticators, issuer)
+	}
+	if config.Webhook != nil {
+		webhook, err := newWebhook(config)
+		if err != nil {
+			return nil, err
+		}
+		authenticators = append(authenticators, webhook)
 	}
 	a.Request = config.requestAuthenticator(tokenunion.New(authenticators...), anonymousConfig)
 	return a, nil

@@ -29,7 +29,7 @@ func TestStandIns(t *testing.T) {
 	output, err := exec.Command(self(t), "setup-envtest", "--bin-dir="+filepath.Join(t.TempDir(), "it's $a dir")).Output()
 	require.NoError(t, err)
 	for flag, wantErr := range map[string]string{
-		"--runtime-config=api/all=true": "", "--requested-version=1.34": "", "--oidc-client-id=a": "unknown flag: --oidc-client-id",
+		"--runtime-config=api/all=true": "", "--requested-version=1.34": "", "--cloud-provider=a": "unknown flag: --cloud-provider",
 	} {
 		t.Run(flag, func(t *testing.T) {
 			t.Parallel()

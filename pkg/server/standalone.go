@@ -183,6 +183,14 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 	if len(audiences) == 0 {
 		audiences = m.testKinds.Audiences
 	}
+	issuer, err := m.options.OIDC.Load()
+	if err != nil {
+		return err
+	}
+	webhook, err := m.options.TokenWebhook.Load(ctx)
+	if err != nil {
+		return err
+	}
 	m.authenticator, err = authn.New(ctx, authn.Config{
 		ClientCAs:            clientCAs,
 		FrontProxy:           frontProxy,
@@ -191,6 +199,8 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 		BootstrapTokens:      m.bootstrapTokens(client),
 		ServiceAccountTokens: m.testKinds.Tokens,
 		ConfigurationFile:    o.ConfigurationFile,
+		OIDC:                 issuer,
+		Webhook:              webhook,
 		Anonymous:            o.Anonymous,
 		Audiences:            audiences,
 		ServerID:             config.APIServerID,

@@ -62,22 +62,15 @@ func suggestCommands(cmd *cobra.Command, typed string) (meant []string) {
 	return meant
 }
 
-// configFileHint returns a hint for a kube-apiserver flag that Pinnace replaces with a configuration file. It returns "" for
-// other flags.
+// configFileHint returns a hint for a kube-apiserver flag that Pinnace replaces with a configuration file, or leaves to the
+// cluster. It returns "" for other flags.
 func configFileHint(flags *pflag.FlagSet, typed string) string {
-	var replacement, hint string
+	authorizes := typed == "authorization-mode" || typed == "authorization-webhook-config-file" || typed == "authorization-webhook-version"
+	authenticates := strings.HasPrefix(typed, "oidc-") || typed == "authentication-token-webhook-config-file"
 	switch {
-	case strings.HasPrefix(typed, "oidc-"):
-		replacement, hint = "authentication-config", "configure OIDC issuers in the file for --"
-	case typed == "authorization-mode", typed == "authorization-webhook-config-file", typed == "authorization-webhook-version":
-		replacement, hint = "authorization-config", "RBAC is enabled by default; configure webhooks in the file for --"
-	default:
-		return ""
-	}
-	switch {
-	case flags.Lookup(replacement) != nil:
-		return "; " + hint + replacement
-	case flags.Lookup("authorization-always-allow-paths") != nil:
+	case authorizes && flags.Lookup("authorization-config") != nil:
+		return "; RBAC is enabled by default; configure webhooks in the file for --authorization-config"
+	case (authorizes || authenticates) && flags.Lookup("authorization-always-allow-paths") != nil:
 		return "; in aggregated mode the cluster authenticates and authorizes requests"
 	}
 	return ""

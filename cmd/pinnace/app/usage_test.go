@@ -21,7 +21,6 @@ func TestUsageErrorIsReportedOnce(t *testing.T) {
 		"bakup --help":                                  `unknown command "bakup" for "pinnace".*`,
 		"bakup --version":                               `unknown command "bakup" for "pinnace".*`,
 		"kubeconfig admn -h":                            `unknown command "admn" for "pinnace kubeconfig"; did you mean admin\?`,
-		"standalone --oidc-client-id=a":                 `unknown flag: --oidc-client-id; .* --authentication-config`,
 		"standalone --authorization-mode RBAC":          `unknown flag: --authorization-mode; .* --authorization-config`,
 		"aggregated --oidc-client-id=a":                 `unknown flag: --oidc-client-id; in aggregated mode the cluster .*`,
 	} {

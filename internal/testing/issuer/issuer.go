@@ -29,8 +29,12 @@ type Issuer struct {
 	// CA is the PEM bundle that verifies the issuer's serving certificate.
 	CA string
 
-	key *ecdsa.PrivateKey
+	key    *ecdsa.PrivateKey
+	server *httptest.Server
 }
+
+// Stop ends the issuer's service, as in an outage.
+func (i *Issuer) Stop() { i.server.Close() }
 
 // Start starts an issuer.
 func Start(t testing.TB) *Issuer {
@@ -47,7 +51,7 @@ func Start(t testing.TB) *Issuer {
 	})
 	server := httptest.NewTLSServer(mux)
 	t.Cleanup(server.Close)
-	i.URL = server.URL
+	i.URL, i.server = server.URL, server
 	i.CA = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	return i
 }

@@ -56,9 +56,10 @@ func TestAggregatedFlags(t *testing.T) {
 	}
 	standalone.VisitAll(func(flag *pflag.Flag) {
 		// Aggregated mode omits the flags for authentication, authorization, controllers and Events, because the host cluster
-		// provides those. The exception is --allow-any-proxy-name, which applies in both modes.
+		// provides those. Two of them apply in both modes.
+		shared := flag.Name == "allow-any-proxy-name" || flag.Name == "authentication-token-webhook-cache-ttl"
 		standaloneOnly := slices.Contains([]string{"authorization-config", "controllers", "enable-custom-resources", "event-ttl", "move-embedded-etcd"}, flag.Name) ||
-			(standaloneSets.FlagSet("Authentication").Lookup(flag.Name) != nil && flag.Name != "allow-any-proxy-name")
+			(standaloneSets.FlagSet("Authentication").Lookup(flag.Name) != nil && !shared)
 		if missing := all.Lookup(flag.Name) == nil; missing != standaloneOnly {
 			t.Errorf("--%s is absent in aggregated mode: %t; want only standalone-only flags to be absent", flag.Name, missing)
 		}

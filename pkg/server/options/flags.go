@@ -142,7 +142,10 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	pick(serving, o.Features.AddFlags, "enable-priority-and-fairness")
 
 	if o.Authentication != nil {
-		o.Authentication.addFlags(sets.FlagSet("Authentication"))
+		authentication := sets.FlagSet("Authentication")
+		o.Authentication.addFlags(authentication)
+		o.OIDC.addFlags(authentication)
+		o.TokenWebhook.addFlags(authentication)
 	}
 	if o.Cluster == nil {
 		sets.FlagSet("Authorization").StringVar(&o.AuthorizationConfigFile, "authorization-config", o.AuthorizationConfigFile,

@@ -46,7 +46,11 @@ func wantFlags() map[string][]string {
 		},
 		"Authentication": {
 			"allow-any-proxy-name=false", "anonymous-auth=true", "api-audiences=[https://kubernetes.default.svc]", "authentication-config=",
-			"client-ca-file=", "enable-bootstrap-token-auth=false", "requestheader-allowed-names=[]", "requestheader-client-ca-file=",
+			"authentication-token-webhook-cache-ttl=2m0s", "authentication-token-webhook-config-file=", "authentication-token-webhook-version=v1beta1",
+			"client-ca-file=", "enable-bootstrap-token-auth=false",
+			"oidc-ca-file=", "oidc-client-id=", "oidc-groups-claim=", "oidc-groups-prefix=", "oidc-issuer-url=", "oidc-required-claim=",
+			"oidc-signing-algs=[RS256]", "oidc-username-claim=sub", "oidc-username-prefix=",
+			"requestheader-allowed-names=[]", "requestheader-client-ca-file=",
 			"requestheader-extra-headers-prefix=[X-Remote-Extra-]", "requestheader-group-headers=[X-Remote-Group]",
 			"requestheader-uid-headers=[X-Remote-Uid]", "requestheader-username-headers=[X-Remote-User]", "token-auth-file=",
 		},

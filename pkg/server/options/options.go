@@ -112,6 +112,9 @@ type Options struct {
 	Cluster *Cluster
 	// Authentication configures authentication in standalone mode. It is nil in aggregated mode.
 	Authentication *Authentication
+	// OIDC and TokenWebhook let other services vouch for bearer tokens. They are ignored in aggregated mode.
+	OIDC         OIDC
+	TokenWebhook TokenWebhook
 
 	// The remaining fields are upstream options from k8s.io/apiserver and k8s.io/component-base. If Etcd lists no servers,
 	// embedded etcd is used.
@@ -148,6 +151,8 @@ func NewStandalone() (*Options, error) {
 		ServerRun:      genericoptions.NewServerRunOptions(),
 		SecureServing:  genericoptions.NewSecureServingOptions().WithLoopback(),
 		Authentication: newAuthentication(),
+		OIDC:           newOIDC(),
+		TokenWebhook:   newTokenWebhook(),
 		Etcd:           genericoptions.NewEtcdOptions(storagebackend.NewDefaultConfig(StoragePrefix, nil)),
 		Admission:      newAdmission(),
 		Audit:          genericoptions.NewAuditOptions(),

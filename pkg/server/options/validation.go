@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,7 +52,9 @@ func (o *Options) validate() []error {
 		errs = append(errs, errors.New("--request-timeout must be greater than 0"))
 	}
 	errs = append(errs, validateServing(o)...)
-	errs = append(errs, o.Authentication.validate(o.Test.KubeFiles)...)
+	if o.Authentication != nil {
+		errs = slices.Concat(errs, o.Authentication.validate(o.Test.KubeFiles), o.OIDC.validate(o.Authentication.ConfigurationFile), o.TokenWebhook.validate())
+	}
 	if o.AuthorizationConfigFile != "" {
 		errs = append(errs, withFlag("--authorization-config", splitErrors(authz.CheckFile(o.AuthorizationConfigFile)))...)
 	}
