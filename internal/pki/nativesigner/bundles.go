@@ -5,25 +5,18 @@ package nativesigner
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	applycertificatesv1 "k8s.io/client-go/applyconfigurations/certificates/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
+	"github.com/pinnace-io/pinnace/internal/pki/hostbundle"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 )
-
-const bundleResource = "clustertrustbundles"
 
 // Bundles publishes the roots of the signers with nativeRequests as ClusterTrustBundles in the host cluster. On a host without that
 // kind, publishing succeeds and does nothing.
@@ -83,46 +76,13 @@ func (b *Bundles) ensure(ctx context.Context, signer *signing.Signer) error {
 }
 
 func (b *Bundles) write(ctx context.Context, bundle *certificatesv1.ClusterTrustBundle) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	groupVersion, err := b.discover(ctx)
-	if groupVersion != "" {
-		err = b.apply(ctx, groupVersion, bundle)
-	}
+	served, err := hostbundle.Apply(ctx, b.host, Name, bundle)
 	if err != nil {
-		return fmt.Errorf("publishing ClusterTrustBundle %s in %s: %w", bundle.Name, certificatesv1.GroupName, err)
+		return err
 	}
-	if groupVersion == "" && b.published[bundle.Name] != bundle.Spec.TrustBundle {
+	if !served && b.published[bundle.Name] != bundle.Spec.TrustBundle {
 		klog.FromContext(ctx).Info(`The cluster serves no ClusterTrustBundles; give clients the roots that "pinnace ca bundle" prints`, "signer", bundle.Spec.SignerName)
 	}
 	b.published[bundle.Name] = bundle.Spec.TrustBundle
 	return nil
-}
-
-// discover returns the API version in which the host serves ClusterTrustBundles, or "" if there is none. It is an error if v1 is
-// missing altogether: that is temporary, as when a takeover ends.
-func (b *Bundles) discover(ctx context.Context) (string, error) {
-	for _, version := range []string{"v1", "v1beta1"} {
-		groupVersion := certificatesv1.GroupName + "/" + version
-		var served metav1.APIResourceList
-		err := b.host.Get().AbsPath("/apis", groupVersion).Do(ctx).Into(&served)
-		if err != nil && (version == "v1" || !apierrors.IsNotFound(err)) {
-			return "", fmt.Errorf("discovering %s: %w", groupVersion, err)
-		}
-		if slices.ContainsFunc(served.APIResources, func(r metav1.APIResource) bool { return r.Name == bundleResource }) {
-			return groupVersion, nil
-		}
-	}
-	return "", nil
-}
-
-// apply uses server-side apply, for which RBAC can limit even the creation to one name. Both API versions have the same fields.
-func (b *Bundles) apply(ctx context.Context, groupVersion string, bundle *certificatesv1.ClusterTrustBundle) error {
-	body, err := json.Marshal(applycertificatesv1.ClusterTrustBundle(bundle.Name).WithAPIVersion(groupVersion).WithLabels(bundle.Labels).
-		WithSpec(applycertificatesv1.ClusterTrustBundleSpec().WithSignerName(bundle.Spec.SignerName).WithTrustBundle(bundle.Spec.TrustBundle)))
-	if err != nil {
-		return err
-	}
-	return b.host.Patch(types.ApplyPatchType).AbsPath("/apis", groupVersion, bundleResource, bundle.Name).
-		Param("fieldManager", Name).Param("force", "true").Body(body).Do(ctx).Error()
 }

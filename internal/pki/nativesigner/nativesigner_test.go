@@ -83,8 +83,8 @@ func TestBundleVersion(t *testing.T) {
 		want      string
 		wantError bool
 	}{
-		"v1":               {resources: map[string]string{"v1": bundleResource, "v1beta1": bundleResource}, want: "v1"},
-		"v1beta1":          {resources: map[string]string{"v1": csrs, "v1beta1": bundleResource}, want: "v1beta1"},
+		"v1":               {resources: map[string]string{"v1": "clustertrustbundles", "v1beta1": "clustertrustbundles"}, want: "v1"},
+		"v1beta1":          {resources: map[string]string{"v1": csrs, "v1beta1": "clustertrustbundles"}, want: "v1beta1"},
 		"no bundles":       {resources: map[string]string{"v1": csrs}},
 		"group is missing": {wantError: true},
 	} {
@@ -111,7 +111,7 @@ func TestRetriesKeepOneRecord(t *testing.T) {
 			w.WriteHeader(http.StatusNotFound)
 			return
 		}
-		serveDiscovery(map[string]string{"v1": bundleResource}, &patched)(w, r)
+		serveDiscovery(map[string]string{"v1": "clustertrustbundles"}, &patched)(w, r)
 	})
 	records := pkifake.NewSimpleClientset()
 	records.PrependReactor("create", "*", func(clienttesting.Action) (bool, runtime.Object, error) {
@@ -183,7 +183,7 @@ func TestUpdateOutlastsLeadership(t *testing.T) {
 	var patched string
 	host := newHost(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodPut {
-			serveDiscovery(map[string]string{"v1": bundleResource}, &patched)(w, r)
+			serveDiscovery(map[string]string{"v1": "clustertrustbundles"}, &patched)(w, r)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
@@ -251,7 +251,7 @@ func TestWatchesOnlyWhileOptedIn(t *testing.T) {
 func TestFullCSRGetsNoRecord(t *testing.T) {
 	set, catalog := load(t, true)
 	var patched string
-	host := newHost(t, serveDiscovery(map[string]string{"v1": bundleResource}, &patched))
+	host := newHost(t, serveDiscovery(map[string]string{"v1": "clustertrustbundles"}, &patched))
 	for size, wantRecords := range map[int]int{1500 << 10: 1, 1535 << 10: 0} {
 		request := gen.CSR("robot", gen.Approved())
 		request.Status.Conditions[0].Message = strings.Repeat("x", size)
