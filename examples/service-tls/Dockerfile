@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The Pinnace Authors
 # SPDX-License-Identifier: Apache-2.0
 
-# Debian's openssl, with only the libraries that it needs. The build of Pinnace uses the same base image.
+# Debian's openssl and shell, with only the libraries that they need. The build of Pinnace uses the same base image.
 FROM golang:1.27 AS debian
-RUN mkdir /out && cp --parents /usr/bin/openssl /usr/bin/sleep $(ldd /usr/bin/openssl | grep -o '/[^ ]*') /out
+RUN mkdir /out && cp --parents /usr/bin/openssl /usr/bin/sh /usr/bin/sleep $(ldd /usr/bin/openssl | grep -o '/[^ ]*') /out
 
 FROM scratch
 COPY --from=debian /out /

@@ -33,7 +33,25 @@ spec:
       containers:
       - name: server
         image: pinnace-openssl:dev
-        command: [openssl, s_server, -www, -accept, "8443", -cert, /run/tls/credentials.pem]
+        # OpenSSL reads its files once, so this restarts it when the kubelet replaces either of them. It verifies a client's
+        # certificate if there is one; -Verify would require one.
+        command:
+        - sh
+        - -c
+        - |
+          trap 'kill $server; exit' TERM
+          digest() { openssl dgst /run/tls/credentials.pem /run/tls/ca.crt; }
+          while true; do
+            loaded=$(digest)
+            openssl s_server -www -accept 8443 -cert /run/tls/credentials.pem -verifyCAfile /run/tls/ca.crt -verify 3 -verify_return_error &
+            server=$!
+            while [ "$(digest)" = "$loaded" ]; do
+              sleep 5
+              kill -0 $server || exit
+            done
+            kill $server
+            wait $server
+          done
         readinessProbe:
           tcpSocket: {port: 8443}
         volumeMounts:
@@ -43,3 +61,4 @@ spec:
         projected:
           sources:
           - podCertificate: {signerName: pinnace.dev/pods, keyType: ECDSAP256, credentialBundlePath: credentials.pem}
+          - clusterTrustBundle: {signerName: pinnace.dev/pods, labelSelector: {}, path: ca.crt}
