@@ -89,6 +89,11 @@ run: build ## Build and run a standalone server with its data in ./.pinnace (DAT
 image: ## Build the container image (IMAGE) from the packages that "make build" compiles
 	@stamp=$$(hack/version.sh ldflags) && hack/image.sh $(IMAGE) -pgo=$(PGO) -ldflags="$(LDFLAGS) $$stamp"
 
+.PHONY: issuer-image
+issuer-image: ## Build certificate-issuer:dev, the image of examples/certificate-issuer
+	GOOS=linux CGO_ENABLED=0 go -C examples/certificate-issuer build -ldflags="$(LDFLAGS)" -o "$(CURDIR)/bin/issuer-image/" .
+	docker build --tag=certificate-issuer:dev --file=examples/certificate-issuer/Dockerfile bin/issuer-image
+
 .PHONY: go-env
 go-env: ## Print the settings with which other go commands reuse compiled packages: eval "$(make -s go-env)"
 	@printf 'export GOFLAGS=%q CGO_ENABLED=%q\n' "$$GOFLAGS" "$$CGO_ENABLED"

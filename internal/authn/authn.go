@@ -49,6 +49,8 @@ type Config struct {
 	BootstrapTokens authenticator.Token
 	// ServiceAccountTokens, if set, authenticates the tokens of ServiceAccounts. Its results are not cached.
 	ServiceAccountTokens authenticator.Token
+	// PodLogins, if set, authenticates the service accounts of another cluster.
+	PodLogins *PodLogins
 	// ConfigurationFile is the path of an optional AuthenticationConfiguration, which configures JWT issuers and anonymous access. Run
 	// reloads it when it changes.
 	ConfigurationFile string
@@ -69,10 +71,10 @@ type Config struct {
 type Authenticator struct {
 	authenticator.Request
 
-	// tokens is nil without a token file.
-	tokens   *tokenFile
-	watchers []*userfile.Watched
-	cancel   context.CancelFunc
+	// endsWatches is true if a method can withdraw a token that is in use.
+	endsWatches bool
+	watchers    []*userfile.Watched
+	cancel      context.CancelFunc
 }
 
 // New reads the files and builds the authenticator. It fetches the keys of JWT issuers in the background until Close, and rejects an
@@ -93,7 +95,7 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 			cancel()
 		}
 	}()
-	a := &Authenticator{cancel: cancel}
+	a := &Authenticator{cancel: cancel, endsWatches: config.TokenFile != "" || config.PodLogins != nil}
 	var authenticators []authenticator.Token
 	if config.TokenFile != "" && config.KubeTokenFile {
 		tokens, err := tokenfile.NewCSV(config.TokenFile)
@@ -108,11 +110,17 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 		}
 		// Unlike kube-apiserver, do not cache static tokens. A cache would not be faster, and would keep removed tokens valid.
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens))
-		a.tokens = tokens
 		a.watchers = append(a.watchers, watcher)
 	}
 	if config.ServiceAccountTokens != nil {
 		authenticators = append(authenticators, config.ServiceAccountTokens)
+	}
+	if config.PodLogins != nil {
+		pods, err := newPodTokens(*config.PodLogins)
+		if err != nil {
+			return nil, err
+		}
+		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, pods))
 	}
 	if config.BootstrapTokens != nil {
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, config.BootstrapTokens))

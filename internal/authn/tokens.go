@@ -7,12 +7,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 	"sync"
 
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/user"
-	"k8s.io/apiserver/pkg/endpoints/request"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 )
@@ -90,8 +88,10 @@ func (f *tokenFile) AuthenticateToken(ctx context.Context, token string) (*authe
 	if info == nil {
 		return nil, false, nil
 	}
-	if register, ok := ctx.Value(registrationKey{}).(registration); ok {
-		register(ctx, token, info)
+	if r, ok := longRunningRequest(ctx); ok {
+		watch := &tokenWatch{token: token, user: info, end: r.end}
+		f.watches.Store(watch, nil)
+		context.AfterFunc(r.ctx, func() { f.watches.Delete(watch) })
 	}
 	return &authenticator.Response{User: info}, true, nil
 }
@@ -100,30 +100,4 @@ type tokenWatch struct {
 	token string
 	user  *user.DefaultInfo
 	end   context.CancelFunc
-}
-
-// registration ties a request to its token. It travels in the request's context, because an authenticator cannot replace that.
-type (
-	registration    func(ctx context.Context, token string, info *user.DefaultInfo)
-	registrationKey struct{}
-)
-
-// EndWithdrawnWatches ends a long-running request when its line in the token file is changed or removed. It must wrap
-// the filter that authenticates.
-func (a *Authenticator) EndWithdrawnWatches(next http.Handler, longRunning request.LongRunningRequestCheck) http.Handler {
-	if a.tokens == nil {
-		return next
-	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ctx, end := context.WithCancel(r.Context())
-		defer end()
-		var register registration = func(authenticating context.Context, token string, info *user.DefaultInfo) {
-			if requestInfo, ok := request.RequestInfoFrom(authenticating); ok && longRunning(r, requestInfo) {
-				watch := &tokenWatch{token: token, user: info, end: end}
-				a.tokens.watches.Store(watch, nil)
-				context.AfterFunc(ctx, func() { a.tokens.watches.Delete(watch) })
-			}
-		}
-		next.ServeHTTP(w, r.WithContext(context.WithValue(ctx, registrationKey{}, register)))
-	})
 }

@@ -72,6 +72,9 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 		ServingNames:    m.options.ServingNames,
 		ServingCertFile: servingCert.CertKey.CertFile,
 	}
+	if pods := m.options.PodLogins; pods.Service != "" && !slices.Contains(config.ServingNames, pods.Host()) {
+		config.ServingNames = slices.Concat(config.ServingNames, []string{pods.Host()})
+	}
 	if external, ok := m.backend.(*etcd.External); ok {
 		config.Etcd, config.EtcdPrefix = external.KV(), m.options.Etcd.StorageConfig.Prefix
 	}
@@ -191,6 +194,10 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 	if err != nil {
 		return err
 	}
+	pods, err := m.podLogins(ctx)
+	if err != nil {
+		return err
+	}
 	m.authenticator, err = authn.New(ctx, authn.Config{
 		ClientCAs:            clientCAs,
 		FrontProxy:           frontProxy,
@@ -198,6 +205,7 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 		KubeTokenFile:        m.options.Test.KubeFiles,
 		BootstrapTokens:      m.bootstrapTokens(client),
 		ServiceAccountTokens: m.testKinds.Tokens,
+		PodLogins:            pods,
 		ConfigurationFile:    o.ConfigurationFile,
 		OIDC:                 issuer,
 		Webhook:              webhook,

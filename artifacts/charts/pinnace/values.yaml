@@ -120,6 +120,9 @@ persistence:
   storageClass: ""
 
 standalone:
+  # Lets the cluster's pods log in as their service accounts. Bindings of service accounts that Pinnace has stored then apply.
+  # See docs/operations/standalone.md#let-pods-log-in.
+  podLogins: false
   # Additional DNS names and IP addresses for the serving certificate.
   servingNames: []
   # The size limit of embedded etcd's database, 3 GiB.

@@ -146,6 +146,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		o.Authentication.addFlags(authentication)
 		o.OIDC.addFlags(authentication)
 		o.TokenWebhook.addFlags(authentication)
+		o.PodLogins.addFlags(authentication)
 	}
 	if o.Cluster == nil {
 		sets.FlagSet("Authorization").StringVar(&o.AuthorizationConfigFile, "authorization-config", o.AuthorizationConfigFile,

@@ -49,7 +49,7 @@ func wantFlags() map[string][]string {
 			"authentication-token-webhook-cache-ttl=2m0s", "authentication-token-webhook-config-file=", "authentication-token-webhook-version=v1beta1",
 			"client-ca-file=", "enable-bootstrap-token-auth=false",
 			"oidc-ca-file=", "oidc-client-id=", "oidc-groups-claim=", "oidc-groups-prefix=", "oidc-issuer-url=", "oidc-required-claim=",
-			"oidc-signing-algs=[RS256]", "oidc-username-claim=sub", "oidc-username-prefix=",
+			"oidc-signing-algs=[RS256]", "oidc-username-claim=sub", "oidc-username-prefix=", "pod-login-kubeconfig=", "pod-login-service=",
 			"requestheader-allowed-names=[]", "requestheader-client-ca-file=",
 			"requestheader-extra-headers-prefix=[X-Remote-Extra-]", "requestheader-group-headers=[X-Remote-Group]",
 			"requestheader-uid-headers=[X-Remote-Uid]", "requestheader-username-headers=[X-Remote-User]", "token-auth-file=",

@@ -112,9 +112,10 @@ type Options struct {
 	Cluster *Cluster
 	// Authentication configures authentication in standalone mode. It is nil in aggregated mode.
 	Authentication *Authentication
-	// OIDC and TokenWebhook let other services vouch for bearer tokens. They are ignored in aggregated mode.
+	// OIDC, TokenWebhook and PodLogins let other services vouch for bearer tokens. They are ignored in aggregated mode.
 	OIDC         OIDC
 	TokenWebhook TokenWebhook
+	PodLogins    PodLogins
 
 	// The remaining fields are upstream options from k8s.io/apiserver and k8s.io/component-base. If Etcd lists no servers,
 	// embedded etcd is used.

@@ -40,6 +40,11 @@ func TestValidateTokenProviders(t *testing.T) {
 		webhook + "config-file=empty":                             webhook + "config-file: no server is selected",
 		webhook + "config-file=missing":                           webhook + "config-file: ",
 		webhook + "config-file=server " + webhook + "version=v2":  webhook + `version "v2" must be v1 or v1beta1`,
+
+		"--pod-login-service=a/b":                "",
+		"--pod-login-service=b":                  `--pod-login-service "b" must be a namespace and a name`,
+		"--pod-login-service=default/kubernetes": "--pod-login-service must be this server's Service",
+		"--pod-login-kubeconfig=server":          "--pod-login-kubeconfig requires --pod-login-service",
 	} {
 		o := newStandalone(t)
 		require.NoError(t, o.Parse(strings.Fields(args)))

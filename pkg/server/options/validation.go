@@ -53,7 +53,8 @@ func (o *Options) validate() []error {
 	}
 	errs = append(errs, validateServing(o)...)
 	if o.Authentication != nil {
-		errs = slices.Concat(errs, o.Authentication.validate(o.Test.KubeFiles), o.OIDC.validate(o.Authentication.ConfigurationFile), o.TokenWebhook.validate())
+		errs = slices.Concat(errs, o.Authentication.validate(o.Test.KubeFiles), o.OIDC.validate(o.Authentication.ConfigurationFile),
+			o.TokenWebhook.validate(), o.PodLogins.validate())
 	}
 	if o.AuthorizationConfigFile != "" {
 		errs = append(errs, withFlag("--authorization-config", splitErrors(authz.CheckFile(o.AuthorizationConfigFile)))...)

@@ -138,6 +138,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 		"standalone-nodeport":     {"--namespace=pinnace-standalone", "--set=mode=standalone,service.type=NodePort,service.nodePort=30743"},
 		"crl":                     {"--set=crl.enabled=true"},
 		"standalone-crl":          {"--namespace=pinnace-standalone", "--set=mode=standalone,crl.enabled=true"},
+		"pod-logins":              {"--namespace=pinnace-standalone", "--set=mode=standalone,standalone.podLogins=true"},
 		"monitored":               {"--set=serviceMonitor.enabled=true"},
 		"without-priority-levels": {demoValues, "--set=priorityLevels.enabled=false"},
 		"signers":                 {"--set-json", `signersConfig={"authorities":[{"name":"devices"}],"signers":[{"signerName":"example.com/device","authority":"devices"}]}`},
@@ -148,7 +149,7 @@ func TestChartMatchesOverlays(t *testing.T) {
 	dirs, err := filepath.Glob(artifacts + "/overlays/*")
 	require.NoError(t, err)
 	dirs = append(dirs, artifacts+"/standalone", "testdata/monitored", "testdata/signers", "testdata/native-signers", "testdata/crl", "testdata/standalone-crl",
-		"testdata/without-priority-levels")
+		"testdata/without-priority-levels", "testdata/pod-logins")
 	if len(dirs) != len(values) {
 		t.Fatalf("got %d kustomizations, but chart values for %d: %v", len(dirs), len(values), dirs)
 	}
@@ -185,6 +186,7 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"mode=takeover,daemonSetNamespaces={demo}":           "requires mode=renamed",
 		"mode=standalone,serviceMonitor.enabled=true":        "requires aggregated mode",
 		"signersConfig.signers[0].signerName=a.example/b":    "must be one of signersConfig.authorities",
+		"standalone.podLogins=true":                          "requires mode=standalone",
 		"mode=standalone,defaultSigner=false":                "requires aggregated mode",
 		"crl.enabled=true,crl.nodePort=30080":                "crl.nodePort requires",
 		"certificateRecordRetention=30d":                     "certificateRecordRetention",

@@ -44,6 +44,9 @@
 {{- else if eq .Values.mode "standalone" }}
 - --signers-config=
 {{- end }}
+{{- if .Values.standalone.podLogins }}
+- --pod-login-service={{ .Release.Namespace }}/pinnace
+{{- end }}
 {{- with .Values.daemonSetNamespaces }}
 - --daemonset-namespaces={{ join "," . }}
 {{- if $.Values.daemonSetRecommendedLabels }}

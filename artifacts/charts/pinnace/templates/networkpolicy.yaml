@@ -15,6 +15,13 @@ spec:
   - Ingress
   {{- if and (eq .Values.mode "standalone") (not .Values.standalone.allowEgress) (not .Values.etcd.external.servers) }}
   - Egress
+  {{- /* The usual ports of kube-apiserver. Its addresses differ between clusters, and can change. */}}
+  {{- if and .Values.standalone.podLogins (not .Values.networkPolicy.egress) }}
+  egress:
+  - ports:
+    - port: 443
+    - port: 6443
+  {{- end }}
   {{- end }}
   ingress:
   - ports:

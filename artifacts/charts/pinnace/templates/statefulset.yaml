@@ -43,7 +43,12 @@ spec:
       annotations: {{- . | nindent 8 }}
       {{- end }}
     spec:
-      automountServiceAccountToken: false
+      {{- if .Values.standalone.podLogins }}
+      serviceAccountName: pinnace
+      {{- /* kube-apiserver copies each of these fields to the other, so an upgrade or a rollback must remove both. */}}
+      serviceAccount: pinnace
+      {{- end }}
+      automountServiceAccountToken: {{ .Values.standalone.podLogins | default false }}
       terminationGracePeriodSeconds: 70
       {{- include "pinnace.podFields" $workload | nindent 6 }}
       {{- include "pinnace.containers" . | nindent 6 }}

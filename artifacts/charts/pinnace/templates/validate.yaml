@@ -13,6 +13,9 @@
 {{- if and .Values.formerTakeover (ne .Values.mode "renamed") }}
 {{- fail "formerTakeover requires mode=renamed" }}
 {{- end }}
+{{- if and .Values.standalone.podLogins (ne .Values.mode "standalone") }}
+{{- fail "standalone.podLogins requires mode=standalone: in aggregated mode, pods already log in through kube-apiserver" }}
+{{- end }}
 {{- if and .Values.serviceMonitor.enabled (eq .Values.mode "standalone") }}
 {{- fail "serviceMonitor.enabled requires aggregated mode: a standalone server does not accept the cluster's tokens" }}
 {{- end }}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 */ -}}
 
-{{- if ne .Values.mode "standalone" }}
+{{- if or (ne .Values.mode "standalone") .Values.standalone.podLogins }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
