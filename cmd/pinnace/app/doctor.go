@@ -41,17 +41,18 @@ func newDoctor(o Options) *cobra.Command {
 		Short: "Diagnose an aggregated installation, or the CAs of any server",
 		Long: `Diagnose an aggregated installation and suggest fixes. It changes nothing.
 For a standalone server, it checks only the CAs and the state of grants.
+With the kubeconfig of the cluster in which one runs, it checks pod logins.
 
 Each check reports ok, warning, problem, or skipped if it could not run. Users
 other than cluster administrators need these permissions:
 
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
             namespaces, FlowSchemas, admission policies and their bindings,
-            PodCertificateRequests, ClusterTrustBundles,
-            and Pinnace's resources, with any native copies of them
+            PodCertificateRequests, ClusterTrustBundles, StatefulSets,
+            NetworkPolicies, and Pinnace's resources, with any native copies
     get     Pinnace's Service, Secrets and ConfigMaps, the backup CronJob
             and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, those
-            copies, and the ConfigMap
+            copies, the EndpointSlice default/kubernetes, and the ConfigMap
             kube-system/extension-apiserver-authentication
     create  subjectaccessreviews.authorization.k8s.io
 

@@ -64,10 +64,10 @@ func TestDoctor(t *testing.T) {
 		"a problem": {
 			args: []string{"--kubeconfig=" + faulty}, code: 1,
 			stdout: `(?s)\nproblem  registration  there is no APIService v1\.certificates\.k8s\.io, .*\n\n$`,
-			stderr: `^error: 1 problem, 5 checks skipped\n$`,
+			stderr: `^error: 1 problem, 6 checks skipped\n$`,
 		},
 		"a problem, as JSON": {
-			args: []string{"--kubeconfig=" + faulty, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 5 checks skipped\n$`,
+			args: []string{"--kubeconfig=" + faulty, "--output=json"}, code: 1, stdout: `(?s)^\{\n  "service": .*\}\n$`, stderr: `^error: 1 problem, 6 checks skipped\n$`,
 		},
 		"missing context": {args: []string{"--kubeconfig=" + quiet, "--context=other"}, code: 2, stderr: `^error: .*context.*other`},
 		"missing kubeconfig": {

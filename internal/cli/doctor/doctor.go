@@ -147,12 +147,17 @@ func Examine(ctx context.Context, clients Clients, config Config) Report {
 	if out[0].Status != Problem && config.FindService && !insp.standalone {
 		out = append(out, check{"registration", findService}.do(ctx, insp)...)
 	}
+	if out[len(out)-1].Status != Problem && !insp.standalone {
+		out = append(out, check{"registration", findStandaloneRelease}.do(ctx, insp)...)
+	}
 	if out[len(out)-1].Status == Problem {
 		return newReport(config.Service.String(), out)
 	}
 	remaining := checks()
 	if insp.standalone {
 		remaining = standaloneChecks(config.Server)
+	} else if insp.statefulSet != nil {
+		remaining = standaloneReleaseChecks()
 	}
 	for _, c := range remaining {
 		out = append(out, c.do(ctx, insp)...)
@@ -197,7 +202,8 @@ func cluster(ctx context.Context, insp *inspection) ([]Finding, error) {
 	if apierrors.IsUnauthorized(err) {
 		return []Finding{{
 			Status: Problem, Message: "the API server rejects your credentials: " + err.Error(),
-			Remedy: "they may be expired or revoked. If a standalone server was restored, " + rollback.LoginsNotice,
+			Remedy: "they may be expired or revoked. For a pod's token, run doctor with the cluster's kubeconfig. " +
+				"If a standalone server was restored, " + rollback.LoginsNotice,
 		}}, nil
 	} else if err != nil {
 		return []Finding{{

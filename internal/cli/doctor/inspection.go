@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,7 +34,9 @@ type inspection struct {
 	clockOffset time.Duration
 	// standalone is true if the kubeconfig is for a standalone server instead of a cluster.
 	standalone bool
-	all        []apiService
+	// statefulSet is set if the installation is a standalone server in the cluster.
+	statefulSet *appsv1.StatefulSet
+	all         []apiService
 	// release is the name of the Helm release, or "" if Helm does not manage the installation.
 	release string
 	// The permissions check sets these. account is Pinnace's service account, as NAMESPACE:NAME, or "" if it is unknown.

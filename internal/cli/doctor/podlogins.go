@@ -1,0 +1,163 @@
+// SPDX-FileCopyrightText: 2026 The Pinnace Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/pager"
+	"k8s.io/utils/ptr"
+)
+
+// loginHost returns the audience of a standalone server's tokens, which is also the name of its ClusterTrustBundle.
+func (insp *inspection) loginHost() string {
+	return insp.Service.Name + "." + insp.Service.Namespace + ".svc"
+}
+
+// podLogins checks what the cluster's pods need to log in to a standalone server.
+func podLogins(ctx context.Context, insp *inspection) ([]Finding, error) {
+	template := insp.statefulSet.Spec.Template
+	server := serverPod{corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}}
+	clients, clientsErr := insp.loginClients(ctx)
+	switch service := server.flag("--pod-login-service"); service {
+	case "":
+		return insp.loginsOff(clients), clientsErr
+	case insp.Service.String():
+	default:
+		return []Finding{{Status: Skipped, Message: fmt.Sprintf("--pod-login-service is %s, not %s", service, insp.Service)}}, nil
+	}
+	var out []Finding
+	var errs []error
+	if server.flag("--pod-login-kubeconfig") == "" { // otherwise its identity and its destination are unknown
+		denied, deniedErr := insp.loginPermissions(ctx, server)
+		blocked, blockedErr := insp.blockedEgress(ctx, server)
+		out, errs = slices.Concat(denied, blocked), []error{deniedErr, blockedErr}
+	}
+	unpublished, bundleErr := insp.loginBundle(ctx, server, clients)
+	out = append(out, unpublished...)
+	if len(clients.withoutToken) > 0 {
+		out = append(out, Finding{
+			Status:  Warning,
+			Message: fmt.Sprintf("the roots of %s are mounted without a token for it, so a login gets 401: %s", insp.Service, summarizeNames(clients.withoutToken)),
+			Remedy:  "give each of these pods a serviceAccountToken with the audience " + insp.loginHost(),
+		})
+	}
+	err := errors.Join(append(errs, clientsErr, bundleErr)...)
+	if len(out) == 0 && err == nil {
+		out = append(out, Finding{Status: OK, Message: fmt.Sprintf(
+			"pods can log in with tokens for %s; if one gets 403, bind its service account to a role in Pinnace", insp.loginHost())})
+	}
+	return out, err
+}
+
+// loginClients holds the names of the pods that mount a token for the server, its roots, or the roots but no such token.
+type loginClients struct{ withToken, withRoots, withoutToken []string }
+
+func (insp *inspection) loginClients(ctx context.Context) (clients loginClients, _ error) {
+	pods := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+		return insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
+	})
+	host := insp.loginHost()
+	err := pods.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
+		pod := object.(*corev1.Pod)
+		var hasToken, hasRoots bool
+		for _, volume := range pod.Spec.Volumes {
+			for _, source := range ptr.Deref(volume.Projected, corev1.ProjectedVolumeSource{}).Sources {
+				hasToken = hasToken || (source.ServiceAccountToken != nil && source.ServiceAccountToken.Audience == host)
+				hasRoots = hasRoots || (source.ClusterTrustBundle != nil && ptr.Deref(source.ClusterTrustBundle.Name, "") == host)
+			}
+		}
+		name := pod.Namespace + "/" + pod.Name
+		if hasToken {
+			clients.withToken = append(clients.withToken, name)
+		}
+		if hasRoots {
+			clients.withRoots = append(clients.withRoots, name)
+		}
+		if hasRoots && !hasToken {
+			clients.withoutToken = append(clients.withoutToken, name)
+		}
+		return nil
+	})
+	return clients, err
+}
+
+func (insp *inspection) loginsOff(clients loginClients) []Finding {
+	finding := Finding{
+		Status: OK, Message: "pods cannot log in as their service accounts",
+		Remedy: "to let them, add artifacts/components/pod-logins to your overlay",
+	}
+	if waiting := slices.Concat(clients.withToken, clients.withoutToken); len(waiting) > 0 {
+		finding.Status = Problem
+		finding.Message += ", but these try to: " + summarizeNames(waiting)
+	}
+	return []Finding{insp.withHelm(finding, "to let them, set standalone.podLogins", "--set=standalone.podLogins=true")}
+}
+
+func (insp *inspection) loginPermissions(ctx context.Context, server serverPod) (out []Finding, _ error) {
+	insp.account = insp.Service.Namespace + ":" + cmp.Or(server.Spec.ServiceAccountName, "default")
+	requirements := []requirement{{
+		needs:  []permission{{group: "authentication.k8s.io", resource: "tokenreviews", verbs: []string{"create"}}},
+		impact: "every pod's token gets 401",
+	}}
+	if server.flag("--tls-cert-file") == "" {
+		requirements = append(requirements, requirement{
+			needs:  []permission{{group: "certificates.k8s.io", resource: "clustertrustbundles", name: insp.loginHost(), verbs: []string{"create", "patch"}}},
+			impact: "it cannot publish the roots with which pods verify it",
+		})
+	}
+	for _, r := range requirements {
+		denied, err := insp.reviewAccess(ctx, r.needs)
+		if err != nil {
+			return out, err
+		}
+		if len(denied) > 0 {
+			out = append(out, insp.withHelm(Finding{
+				Status: Problem, Message: fmt.Sprintf("service account %s may not %s: %s", insp.account, denied, r.impact),
+				Remedy: "grant it the permissions in artifacts/components/pod-logins/rbac.yaml",
+			}, restoreRelease))
+		}
+	}
+	return out, nil
+}
+
+// loginBundle reports if the server's roots are not published.
+func (insp *inspection) loginBundle(ctx context.Context, server serverPod, clients loginClients) ([]Finding, error) {
+	unpublished := Finding{
+		Status: Warning, Message: "the cluster serves no ClusterTrustBundles, so the server's roots are not published",
+		Remedy: "give pods the roots in a ConfigMap, as docs/operations/standalone.md describes",
+	}
+	if server.flag("--tls-cert-file") != "" {
+		if len(clients.withRoots) == 0 {
+			return nil, nil
+		}
+		unpublished.Status = Problem
+		unpublished.Message = "with --tls-cert-file, the server publishes no roots, but these pods mount them: " + summarizeNames(clients.withRoots)
+		return []Finding{unpublished}, nil
+	}
+	for _, version := range []string{"v1", "v1beta1"} {
+		var list metav1.PartialObjectMetadataList
+		_, err := insp.read(ctx, "/apis/certificates.k8s.io/"+version+"/clustertrustbundles?fieldSelector=metadata.name%3D"+insp.loginHost(), &list)
+		if apierrors.IsNotFound(err) {
+			continue
+		}
+		if err != nil || len(list.Items) > 0 {
+			return nil, err
+		}
+		return []Finding{{
+			Status: Problem, Message: fmt.Sprintf("there is no ClusterTrustBundle %s, so pods that mount it do not start", insp.loginHost()),
+			Remedy:  "see why the server cannot publish it",
+			Command: fmt.Sprintf("kubectl logs statefulset/%s --namespace %s", insp.Service.Name, insp.Service.Namespace),
+		}}, nil
+	}
+	return []Finding{unpublished}, nil
+}
