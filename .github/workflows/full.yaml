@@ -71,7 +71,7 @@ jobs:
         go-version: "1.27"
         cache: false
     - run: make e2e E2E_FLAGS=-build-only
-    - run: docker save --output="$RUNNER_TEMP/images.tar" pinnace:dev pinnace:previous pinnace-mtls:dev
+    - run: docker save --output="$RUNNER_TEMP/images.tar" pinnace:dev pinnace:previous pinnace-mtls:dev certificate-issuer:dev
     - uses: actions/upload-artifact@v6
       with:
         name: images
@@ -85,7 +85,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        scenario: [standalone, takeover, renamed, helm, older-host, production, recovery, scaffold, simulation, etcd, failures, argocd]
+        scenario: [standalone, pod-logins, takeover, renamed, helm, older-host, production, recovery, scaffold, simulation, etcd, failures, argocd]
     steps:
     - uses: actions/checkout@v5
       with:

@@ -26,6 +26,7 @@ func scenarios() []scenario {
 			{"default-signer", keepDefaultSigner},
 			{"platform-ids", installWithPlatformIDs},
 		}},
+		{"pod-logins", podLoginSteps()},
 		{"takeover", []step{
 			{"cluster", documented(kustomizePage, "Takeover", 1)},
 			{"install", documented(kustomizePage, "Takeover", 2)},
