@@ -145,7 +145,9 @@ func TestKubebuilderCommandLine(t *testing.T) {
 	g.Expect(binDir + "/envtest/k8s/pinnace/etcd").To(BeARegularFile())
 	g.Expect(filepath.Glob(binDir + "/envtest/k8s/1.37.*-amd64/kube-apiserver")).NotTo(BeEmpty())
 
-	output, err := use("1.31.0").CombinedOutput()
+	unserved := use("1.31.0")
+	unserved.Env = append(os.Environ(), "PINNACE_ENVTEST_STARTED_FILE=") // an enclosing "pinnace envtest" would fail too
+	output, err := unserved.CombinedOutput()
 	g.Expect(err).To(HaveOccurred())
 	g.Expect(string(output)).To(ContainSubstring("--emulated-version"))
 }

@@ -4,6 +4,7 @@
 package app
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -147,7 +148,7 @@ func configureAssets(cmd *cobra.Command, o Options, assets *standin.Assets, args
 		args, flags = args[:dash], withHyphens(args[dash:])
 	}
 	flags = slices.Concat(flags, changedServerFlags(cmd), withDashes(extra))
-	selector := os.Getenv(standin.VersionVariable)
+	selector := standin.RequestedVersion()
 	if cmd.Name() == "use" && len(args) > 0 {
 		selector, args = args[0], args[1:]
 	}
@@ -157,12 +158,10 @@ func configureAssets(cmd *cobra.Command, o Options, assets *standin.Assets, args
 	if outer := standin.RunEmulatedVersion(); outer != "" {
 		selector = outer
 	}
-	if assets.ServerFlags, err = checkServerFlags(o, append(versionFlags(selector), flags...)); err != nil {
+	assets.ServerFlags, err = checkServerFlags(o, append(versionFlags(selector), flags...))
+	emulated := emulatedVersion(assets.ServerFlags)
+	if err := errors.Join(err, standin.RecordRequest(cmp.Or(emulated, selector))); err != nil {
 		return nil, err
 	}
-	release, err := servedRelease(selector, emulatedVersion(assets.ServerFlags))
-	if err != nil {
-		return nil, err
-	}
-	return release, checkRunVersion(release)
+	return servedRelease(selector, emulated)
 }

@@ -39,8 +39,8 @@ func newEnvtest(o Options) *cobra.Command {
 etcd and kube-apiserver. As with those, no controller runs unless a flag asks.
 
 The server emulates the Kubernetes version in ENVTEST_K8S_VERSION, if that is in
-the environment or among the arguments. If it cannot, the command fails, unless
---emulated-version selects another.
+the environment, the arguments or the Makefile. If it cannot, the command fails,
+unless --emulated-version selects another.
 
 Signals and the exit code pass through. While a server runs, --kubeconfig-dir
 has a kubeconfig for it, which is named after the test's directory.`,
@@ -79,6 +79,9 @@ has a kubeconfig for it, which is named after the test's directory.`,
 			return fmt.Errorf("writing the stand-ins: %w", err)
 		}
 		started, err := runChild(cmd, args, append(os.Environ(), standIns.Environment()...))
+		if versionErr := standIns.CheckVersions(args); versionErr != nil {
+			return errors.Join(versionErr, standIns.Close())
+		}
 		if message := explainOutcome(standIns.Outcome(args)); started && message != "" {
 			cmd.PrintErrln(message)
 		}

@@ -6,7 +6,6 @@ package app
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"runtime"
 	"strings"
 
@@ -25,7 +24,7 @@ func requestedPlatform(cmd *cobra.Command) (system, arch string) {
 
 // commandVersion returns the version selector of a command line. As in make, an argument replaces the environment's value.
 func commandVersion(args []string) string {
-	selector := os.Getenv(standin.VersionVariable)
+	selector := standin.RequestedVersion()
 	for _, arg := range args {
 		// If make expands the value, the stand-in gets the result from its environment.
 		if value, found := strings.CutPrefix(arg, standin.VersionVariable+"="); found && !strings.Contains(value, "$") {
@@ -61,18 +60,4 @@ func servedRelease(selector, emulated string) (*utilversion.Version, error) {
 		return requested, err
 	}
 	return standin.SelectRelease(emulated)
-}
-
-// checkRunVersion fails if an enclosing "pinnace envtest", whose servers take precedence, would run the tests on another version
-// without having been told to.
-func checkRunVersion(release *utilversion.Version) error {
-	if !standin.InRun() || standin.RunEmulatedVersion() != "" {
-		return nil
-	}
-	outer, err := standin.SelectRelease(os.Getenv(standin.VersionVariable))
-	if err != nil || outer.Minor() == release.Minor() {
-		return err
-	}
-	return fmt.Errorf(`the enclosing "pinnace envtest" serves Kubernetes %s, and not %s; set %s for that command, or pass --emulated-version to it`,
-		outer, release, standin.VersionVariable)
 }

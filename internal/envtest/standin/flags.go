@@ -56,7 +56,7 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	flags.IntVar(&s.flags.insecurePort, "insecure-port", 0, "")
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
 	flags.StringVar(&s.flags.kubeconfigDir, "kubeconfig-dir", "", "")
-	flags.StringVar(&s.flags.requestedVersion, VersionFlag, os.Getenv(VersionVariable), "")
+	flags.StringVar(&s.flags.requestedVersion, VersionFlag, suiteVersion(), "")
 	flags.BoolVar(&s.options.Etcd.EnableWatchCache, "watch-cache", true, "")
 	flags.StringSliceVar(&s.options.Etcd.WatchCacheSizes, "watch-cache-sizes", nil, "")
 	// These flags concern kubelets, or test kinds that this server lacks. Using those is an error of its own.

@@ -43,9 +43,15 @@ func (a Assets) NewRun() (Run, error) {
 	if err != nil {
 		return Run{}, err
 	}
+	if strings.ContainsAny(base, " \t$") { // MAKEFILES has no way to quote these
+		base = "/tmp"
+	}
 	r := Run{assets: a, dir: filepath.Join(a.BaseDir, "envtest-runs", id)}
 	if r.temporary, err = os.MkdirTemp(base, "pinnace-envtest-"); err != nil {
 		return Run{}, err
+	}
+	if err := os.WriteFile(r.prelude(), []byte(makePrelude), 0o600); err != nil {
+		return Run{}, errors.Join(err, r.Close())
 	}
 	if a.BaseDir != "" && a.writeScripts(r.dir, a.Executable) == nil {
 		return r, nil
@@ -81,6 +87,7 @@ func (r Run) Environment() []string {
 		"TEST_ASSET_KUBE_APISERVER=" + filepath.Join(r.dir, RoleAPIServer),
 		"ENVTEST_USE_ENV=true", // controller-runtime's setup-envtest then downloads nothing
 		"GODEBUG=" + withSetting(r.cacheKey()),
+		"MAKEFILES=" + strings.TrimSpace(os.Getenv("MAKEFILES")+" "+r.prelude()),
 		startedFileVariable + "=" + r.startedFile(),
 		emulatedVersionVariable + "=" + r.assets.EmulatedVersion,
 	}
@@ -113,8 +120,7 @@ const (
 
 // Outcome must be called after the command has ended.
 func (r Run) Outcome(command []string) Outcome {
-	workDir, _ := os.Getwd() // without it, the command alone identifies the run
-	marker := filepath.Join(r.dir, "used-"+digest(fmt.Appendf(nil, "%q", append([]string{workDir}, command...))))
+	marker := r.marker(command)
 	starts, err := os.ReadFile(r.startedFile())
 	if err != nil {
 		if _, err := os.Stat(marker); err == nil {
@@ -131,25 +137,36 @@ func (r Run) Outcome(command []string) Outcome {
 	return Started
 }
 
+// marker returns the file that shows that a command has started a server in this directory.
+func (r Run) marker(command []string) string {
+	workDir, _ := os.Getwd() // without it, the command alone identifies the run
+	return filepath.Join(r.dir, "used-"+digest(fmt.Appendf(nil, "%q", append([]string{workDir}, command...))))
+}
+
 // Close removes the temporary files.
 func (r Run) Close() error { return os.RemoveAll(r.temporary) }
 
 func (r Run) startedFile() string { return filepath.Join(r.temporary, "started") }
 
-// describeStart gets the version selector only if that has made the server emulate an earlier release.
+func (r Run) prelude() string { return filepath.Join(r.temporary, "prelude.mk") }
+
+// describeStart gets the version selector only if that has made the server emulate an earlier release, and make has not added it
+// to the cache key.
 func describeStart(key, etcd, selector string) string {
 	return fmt.Sprintf("%q %q %q\n", key, etcd, selector)
 }
 
 // markStarted ignores a failure, because a server can outlive the command that has started its test.
 func (s *APIServer) markStarted() {
+	if !InRun() {
+		return
+	}
 	var selector string
-	if s.options.Test.ReportsEmulatedVersion {
+	if s.options.Test.ReportsEmulatedVersion && !keyedByMake(s.flags.requestedVersion) {
 		selector = s.flags.requestedVersion
 	}
-	file, err := os.OpenFile(os.Getenv(startedFileVariable), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err == nil {
-		_, _ = file.WriteString(describeStart(currentKey(), os.Getenv("TEST_ASSET_ETCD"), selector))
-		_ = file.Close()
+	_ = appendToRun("", describeStart(currentKey(), os.Getenv("TEST_ASSET_ETCD"), selector))
+	if release, err := SelectRelease(s.flags.requestedVersion); err == nil {
+		_ = appendToRun(servedSuffix, minorOf(release).String()+"\n")
 	}
 }
