@@ -84,6 +84,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 	if err != nil {
 		return err
 	}
+	c.dropUnavailable(apis)
 	return endpoints.Install(server, endpoints.Config{
 		Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches, Proxied: c.proxied, Foreign: foreign, Delegated: &c.delegation.groups,
 	}, apis)

@@ -4,6 +4,7 @@
 package server
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,8 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
+	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
+	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
 	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
@@ -56,6 +59,20 @@ func (c *Config) openTestKinds(server *genericapiserver.GenericAPIServer) ([]*ge
 	}
 	cached, uncached := c.testKindStorage(c.backend.Decorator()), c.testKindStorage(c.backend.Uncached())
 	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, cached, uncached))
+}
+
+// dropUnavailable removes the resources that the Kubernetes version or the feature gates of a test server lack.
+func (c *Config) dropUnavailable(apis []endpoints.API) {
+	if c.testKinds.Serves == nil {
+		return
+	}
+	for i, api := range apis {
+		apis[i].Storage = maps.Clone(api.Storage) // the server destroys the endpoints of the original
+		maps.DeleteFunc(apis[i].Storage, func(path string, _ rest.Storage) bool {
+			resource, _, _ := strings.Cut(path, "/")
+			return !c.testKinds.Serves(api.As.WithResource(resource))
+		})
+	}
 }
 
 // compiledGroups returns the groups that do not come from CRDs. Those of test kinds have only a name.

@@ -8,6 +8,7 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -25,15 +26,18 @@ import (
 
 // openCertificates replaces upstream's provider, which must not be linked: it registers the same metrics as Pinnace's CSRs.
 // The older versions of ClusterTrustBundles share their etcd keys with Pinnace's v1.
-func (k *kinds) openCertificates(enabled serverstorage.APIResourceConfigSource, o generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
+func (k *kinds) openCertificates(_ serverstorage.APIResourceConfigSource, o generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 	group, _ := newGroup(certificatesv1.GroupName)
 	for _, gv := range group.PrioritizedVersions {
 		serves := func(resource, kind string, gate featuregate.Feature) bool {
-			return enabled.ResourceEnabled(gv.WithResource(resource)) && group.Scheme.Recognizes(gv.WithKind(kind)) &&
+			return k.enabled.ResourceEnabled(gv.WithResource(resource)) && group.Scheme.Recognizes(gv.WithKind(kind)) &&
 				utilfeature.DefaultFeatureGate.Enabled(gate)
 		}
 		all := endpoints{}
 		group.VersionedResourcesStorageMap[gv.Version] = all
+		if gv == certificatesv1.SchemeGroupVersion { // upstream refuses to enable a version that is left empty
+			all["certificatesigningrequests"] = ownResource{&certificates.CertificateSigningRequest{}}
+		}
 		if name := "podcertificaterequests"; serves(name, "PodCertificateRequest", features.PodCertificateRequest) {
 			requests, status, err := podcertificaterequest.NewREST(o, k.Generic.Authorization.Authorizer, clock.RealClock{})
 			if err != nil {
@@ -42,6 +46,10 @@ func (k *kinds) openCertificates(enabled serverstorage.APIResourceConfigSource, 
 			all[name], all[name+"/status"] = requests, status
 		}
 		if name := "clustertrustbundles"; serves(name, "ClusterTrustBundle", features.ClusterTrustBundle) {
+			if gv == certificatesv1.SchemeGroupVersion {
+				all[name] = ownResource{&certificates.ClusterTrustBundle{}}
+				continue
+			}
 			bundles, err := clustertrustbundle.NewREST(o)
 			if err != nil {
 				return group, err
@@ -50,6 +58,16 @@ func (k *kinds) openCertificates(enabled serverstorage.APIResourceConfigSource, 
 		}
 	}
 	return group, nil
+}
+
+// ownResource takes the place of Pinnace's registry while upstream decides which resources the emulated version has.
+type ownResource struct{ object runtime.Object }
+
+func (r ownResource) New() runtime.Object { return r.object.DeepCopyObject() }
+func (ownResource) Destroy()              {}
+
+func stableBundles() schema.GroupVersionResource {
+	return certificatesv1.SchemeGroupVersion.WithResource("clustertrustbundles")
 }
 
 // attestOlderBundles is an admission decorator that lets Pinnace's plugin, which knows only v1, check the older versions.

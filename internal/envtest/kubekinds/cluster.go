@@ -82,7 +82,7 @@ func (k *kinds) newCluster() (*cluster, error) {
 	return &cluster{started: make(chan struct{}), Cluster: simulation.Cluster{
 		Assumed: &k.options.assumed, APIServices: apiServices,
 		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
-		Config: config, Serves: k.enabled.ResourceEnabled, DataDir: k.DataDir, Version: release, SecretTokens: k.secretTokens,
+		Config: config, Serves: k.serves, DataDir: k.DataDir, Version: release, SecretTokens: k.secretTokens,
 		Nodes: k.options.clusterNodes, Enabled: k.RunsController,
 		StrictReferences: k.options.strictReferences, AssumeHelmTests: k.options.assumeHelmTests,
 	}}, err

@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/registry/rest"
@@ -141,6 +142,7 @@ func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkind
 	if err != nil {
 		return nil, err
 	}
+	k.served = sets.New(k.OwnResources...).Delete(stableBundles())
 	for _, open := range k.providers(storage) {
 		group, err := open(withoutOwn{k.enabled, k.OwnResources}, storage.RESTOptions(factory))
 		for _, endpoints := range group.VersionedResourcesStorageMap {
@@ -155,23 +157,30 @@ func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkind
 		if err != nil {
 			return nil, fmt.Errorf("creating the registries of k8s.io/kubernetes: %w", err)
 		}
+		k.recordServed(group)
 		all = append(all, k.versionsOf(group)...)
 	}
-	if err := testkinds.CheckEnabledAPIs(k.options.runtimeConfig, k.servedResources(all)); err != nil {
+	if err := testkinds.CheckEnabledAPIs(k.options.runtimeConfig, k.served.UnsortedList()); err != nil {
 		return nil, err
 	}
 	return all, k.completeComponents(server, storage)
 }
 
-func (k *kinds) servedResources(added []*genericapi.APIGroupVersion) []schema.GroupVersionResource {
-	served := slices.Clone(k.OwnResources)
-	for _, version := range added {
-		for name := range version.Storage {
-			served = append(served, version.GroupVersion.WithResource(name))
+// recordServed adds a group's resources to k.served, and leaves those in the group that Pinnace does not serve itself.
+func (k *kinds) recordServed(group genericapiserver.APIGroupInfo) {
+	for _, gv := range group.PrioritizedVersions {
+		endpoints := group.VersionedResourcesStorageMap[gv.Version]
+		for name, endpoint := range endpoints {
+			k.served.Insert(gv.WithResource(name))
+			if _, own := endpoint.(ownResource); own {
+				delete(endpoints, name)
+			}
 		}
 	}
-	return served
 }
+
+// serves applies --runtime-config, the feature gates and the emulated version. Call it after open.
+func (k *kinds) serves(resource schema.GroupVersionResource) bool { return k.served.Has(resource) }
 
 func (k *kinds) versionsOf(group genericapiserver.APIGroupInfo) (versions []*genericapi.APIGroupVersion) {
 	served, scheme := map[string][]string{}, group.Scheme

@@ -15,7 +15,9 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/apimachinery/pkg/util/sets"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
@@ -41,6 +43,7 @@ type kinds struct {
 	client, controllerClient kubernetes.Interface
 
 	enabled        *serverstorage.ResourceConfig
+	served         sets.Set[schema.GroupVersionResource]
 	converter      managedfields.TypeConverter
 	tokens         serviceaccount.TokenGenerator
 	serviceRanges  []*net.IPNet
@@ -82,7 +85,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	parts := testkinds.Parts{
 		Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences,
 		Roles: bootstrappolicy.ClusterRoles(), Bindings: bootstrappolicy.ClusterRoleBindings(),
-		Open: k.open, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
+		Open: k.open, Serves: k.serves, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
 		SetClientCAs:      k.setClientCAs,
 		AdmissionServices: withAdvice(k.services, admissionAdvice), ConversionServices: withAdvice(k.services, conversionAdvice),
 	}

@@ -169,12 +169,20 @@ func (p pair) inTestCluster(t *testing.T) {
 		}
 	}
 	command := p.command(t, "test-cluster", dir)
+	p.verify(runTestCluster(t, command), command.Args)
+}
+
+func startTestCluster(t *testing.T, flags ...string) client {
+	return runTestCluster(t, exec.Command(ts.Binary(t), append([]string{"test-cluster"}, flags...)...))
+}
+
+func runTestCluster(t *testing.T, command *exec.Cmd) client {
 	stdout, err := command.StdoutPipe()
 	require.NoError(t, err)
 	startUntilCleanup(t, command)
 	path, err := bufio.NewReader(stdout).ReadString('\n')
 	require.NoError(t, err)
-	p.verify(clientOf(t, strings.TrimSpace(path)), command.Args)
+	return clientOf(t, strings.TrimSpace(path))
 }
 
 func (p pair) inEnvtest(t *testing.T) {

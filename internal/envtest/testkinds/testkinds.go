@@ -144,6 +144,8 @@ type Parts struct {
 
 	// Open creates the registries, and has the server destroy them.
 	Open func(*genericapiserver.GenericAPIServer, Storage) ([]*genericapi.APIGroupVersion, error)
+	// Serves reports, after Open, whether kube-apiserver would serve one of Server.OwnResources.
+	Serves func(schema.GroupVersionResource) bool
 	// Bootstrap creates the initial objects. The server is ready only after it has returned.
 	Bootstrap genericapiserver.PostStartHookFunc
 	// Run runs controllers until ctx is done.

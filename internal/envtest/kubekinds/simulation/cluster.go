@@ -29,7 +29,7 @@ type Cluster struct {
 	Metadata metadata.Interface
 	// Config is for the clients that single controllers need.
 	Config *rest.Config
-	// Serves applies --runtime-config. An informer for another resource would never sync.
+	// Serves reports whether the server has a resource. An informer for another resource would never sync.
 	Serves func(schema.GroupVersionResource) bool
 	// DataDir keeps the record of what Bootstrap has created.
 	DataDir string

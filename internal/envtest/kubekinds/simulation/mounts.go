@@ -8,11 +8,14 @@ import (
 	"fmt"
 	"slices"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/client-go/metadata"
 	"k8s.io/component-helpers/storage/ephemeral"
 	"k8s.io/kubernetes/pkg/features"
 	volumeutil "k8s.io/kubernetes/pkg/volume/util"
@@ -104,7 +107,15 @@ func (k *kubelet) checkProjections(ctx context.Context, pod *corev1.Pod, sources
 }
 
 func (k *kubelet) checkTrustBundle(ctx context.Context, source *corev1.ClusterTrustBundleProjection) (*obstacle, error) {
-	bundles := k.Client.CertificatesV1().ClusterTrustBundles()
+	var bundles metadata.ResourceInterface
+	for _, version := range []string{"v1alpha1", "v1beta1", "v1"} {
+		if r := (schema.GroupVersionResource{Group: certificatesv1.GroupName, Version: version, Resource: "clustertrustbundles"}); k.Serves(r) {
+			bundles = k.Metadata.Resource(r)
+		}
+	}
+	if bundles == nil {
+		return mountError("the cluster serves no ClusterTrustBundles"), nil
+	}
 	if source.Name != nil {
 		_, err := bundles.Get(ctx, *source.Name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {

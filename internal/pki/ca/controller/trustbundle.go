@@ -40,6 +40,9 @@ func TrustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 // publishBundles writes a ClusterTrustBundle with the CA's roots for each of its signers. allCAs must include this CA.
 func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, allCAs []Authority) error {
 	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: pkiv1alpha1.AuthorityLabel})
+	if apierrors.IsNotFound(err) {
+		return nil // a test server for a Kubernetes version without the resource
+	}
 	if err != nil {
 		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
 	}
