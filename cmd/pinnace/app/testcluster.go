@@ -20,6 +20,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/testcluster"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -152,6 +153,9 @@ func (f *testClusterFlags) run(cmd *cobra.Command, args []string, o options.Comp
 		logs = file
 	}
 	if err := applyLogs(o.Logs, logs); err != nil {
+		return err
+	}
+	if err := testkinds.UseKubeGates(); err != nil {
 		return err
 	}
 	rest.SetDefaultWarningHandler(rest.NoWarnings{})

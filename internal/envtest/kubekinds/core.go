@@ -17,7 +17,9 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
+	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/kubernetes/pkg/apis/core"
+	"k8s.io/kubernetes/pkg/features"
 	kubeletclient "k8s.io/kubernetes/pkg/kubelet/client"
 	"k8s.io/kubernetes/pkg/registry/core/componentstatus"
 	endpointstore "k8s.io/kubernetes/pkg/registry/core/endpoint/storage"
@@ -99,13 +101,17 @@ func (k *kinds) openPods(o generic.RESTOptionsGetter) (endpoints, error) {
 	if err != nil {
 		return nil, err
 	}
-	return endpoints{
+	all := endpoints{
 		"pods": s.Pod, "pods/status": s.Status, "pods/binding": s.Binding, "bindings": s.LegacyBinding,
-		"pods/eviction": s.Eviction, "pods/resize": newPodSubresource(s.Pod, pod.ResizeStrategy),
+		"pods/eviction":            s.Eviction,
 		"pods/ephemeralcontainers": newPodSubresource(s.Pod, pod.EphemeralContainersStrategy),
 		"pods/log":                 s.Log, "pods/attach": noKubelet{s.Attach}, "pods/exec": noKubelet{s.Exec},
 		"pods/portforward": noKubelet{s.PortForward}, "pods/proxy": noKubelet{s.Proxy},
-	}, nil
+	}
+	if utilfeature.DefaultFeatureGate.Enabled(features.InPlacePodVerticalScaling) {
+		all["pods/resize"] = newPodSubresource(s.Pod, pod.ResizeStrategy)
+	}
+	return all, nil
 }
 
 // openServices stores allocated addresses as IPAddress objects. Ports are in memory; see restoreNodePorts.

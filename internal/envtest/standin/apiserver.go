@@ -19,6 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/launcher"
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
+	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -82,6 +83,9 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 	defer stop()
 	completed, err := s.complete(errors.Join(flagErr, s.translate(), s.selectStorage(ctx, stop)))
 	s.markStarted()
+	if err == nil {
+		err = testkinds.UseKubeGates()
+	}
 	if err == nil {
 		err = configureProcess()
 	}
