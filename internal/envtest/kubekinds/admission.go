@@ -12,6 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/features"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/kubernetes/pkg/auth/nodeidentifier"
 	controlplaneadmission "k8s.io/kubernetes/pkg/controlplane/apiserver/admission"
 	"k8s.io/kubernetes/pkg/kubeapiserver/admission/exclusion"
 	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
@@ -30,6 +31,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/network/defaultingressclass"
 	"k8s.io/kubernetes/plugin/pkg/admission/network/denyserviceexternalips"
 	"k8s.io/kubernetes/plugin/pkg/admission/nodedeclaredfeatures"
+	kubenoderestriction "k8s.io/kubernetes/plugin/pkg/admission/noderestriction"
 	"k8s.io/kubernetes/plugin/pkg/admission/nodetaint"
 	"k8s.io/kubernetes/plugin/pkg/admission/podnodeselector"
 	"k8s.io/kubernetes/plugin/pkg/admission/podresize"
@@ -43,6 +45,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/storageclass/setdefault"
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/storageobjectinuseprotection"
 
+	"github.com/pinnace-io/pinnace/pkg/admission/noderestriction"
 	"github.com/pinnace-io/pinnace/pkg/admission/podsecurity"
 )
 
@@ -65,7 +68,7 @@ func (*Options) AddAdmissionPlugins(o *genericoptions.AdmissionOptions) {
 	outOfTree := slices.DeleteFunc(o.RecommendedPluginOrder, func(name string) bool { return slices.Contains(order, name) })
 	o.RecommendedPluginOrder = slices.Insert(order, slices.Index(order, mutating.PluginName), outOfTree...)
 	o.DefaultOffPlugins = kubeoptions.DefaultOffAdmissionPlugins()
-	o.Decorators = append(o.Decorators, admission.DecoratorFunc(attestOlderBundles))
+	o.Decorators = append(o.Decorators, admission.DecoratorFunc(attestOlderBundles), admission.DecoratorFunc(limitOwnEvents))
 }
 
 func (k *kinds) admissionInitializers() (admission.PluginInitializers, error) {
@@ -79,6 +82,12 @@ func (k *kinds) Initialize(plugin admission.Interface) {
 	switch p := plugin.(type) {
 	case *podsecurity.Plugin:
 		p.CheckPods(k.client)
+	case *noderestriction.Plugin:
+		upstream := kubenoderestriction.NewPlugin(nodeidentifier.NewDefaultNodeIdentifier())
+		upstream.InspectFeatureGates(utilfeature.DefaultFeatureGate)
+		upstream.SetExternalKubeInformerFactory(k.Informers)
+		upstream.SetUnconditionalAuthorizer(k.Generic.Authorization.Authorizer)
+		p.Upstream = internalMutator{upstream}
 	case *validatingPolicies:
 		p.deferStart(informers.ValidatingAdmissionPolicies().Informer(), informers.ValidatingAdmissionPolicyBindings().Informer(),
 			p.Plugin.ValidateInitialization)
