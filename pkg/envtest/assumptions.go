@@ -10,7 +10,7 @@ import (
 
 // Assumption is something that a test cluster took for granted because it runs no containers.
 type Assumption struct {
-	// Kind is HelmTest, HelmHook, Job, Webhook, APIService, Reference, SharedVolume or NoPods.
+	// Kind is HelmTest, HelmHook, Job, Webhook, APIService, Reference, PodSigner, SharedVolume or NoPods.
 	Kind string
 	// Subject names the object or webhook, such as "Job default/migrate".
 	Subject string

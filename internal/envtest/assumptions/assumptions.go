@@ -25,6 +25,7 @@ const (
 	Reference    Kind = "Reference"
 	SharedVolume Kind = "SharedVolume"
 	NoPods       Kind = "NoPods"
+	PodSigner    Kind = "PodSigner"
 )
 
 // maxPerKind bounds the memory of a cluster that runs Jobs for a long time.

@@ -21,6 +21,7 @@ func headings() []heading {
 		{Webhook, "These admission webhooks were not called:"},
 		{APIService, "These APIServices were available, but served nothing:"},
 		{Reference, "These objects are missing; pods wait for all but pull secrets, unless --strict-references=false:"},
+		{PodSigner, "These signers were not asked, and count as issuing the pods' certificates:"},
 		{SharedVolume, "These ReadWriteOnce claims kept several pods on one node; elsewhere, a second node cannot attach them:"},
 		{NoPods, "These workloads started no pod, and count as working:"},
 	}

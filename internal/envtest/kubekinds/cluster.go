@@ -80,7 +80,7 @@ func (k *kinds) newCluster() (*cluster, error) {
 	config.UserAgent = "kube-controller-manager/pinnace"
 	release, _, _ := strings.Cut(k.Generic.EffectiveVersion.Info().GitVersion, "+")
 	return &cluster{started: make(chan struct{}), Cluster: simulation.Cluster{
-		Assumed: &k.options.assumed, APIServices: apiServices,
+		Assumed: &k.options.assumed, Signers: k.options.aggregated.Signers, APIServices: apiServices,
 		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
 		Config: config, Serves: k.serves, DataDir: k.DataDir, Version: release, SecretTokens: k.secretTokens,
 		Nodes: k.options.clusterNodes, Enabled: k.RunsController,

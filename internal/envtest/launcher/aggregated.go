@@ -18,7 +18,9 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -38,6 +40,7 @@ func (p InProcess) startWithAggregated(ctx context.Context) (*Server, error) {
 	}
 	pair := &serverPair{options: o, needed: make(chan struct{}, 1), listening: make(chan struct{}), ready: make(chan struct{})}
 	p.Options.TestKinds().Aggregated().Resolve = pair.resolve
+	p.Options.TestKinds().Aggregated().Signers = pair.signers
 	if p.Publish == nil {
 		p.Publish = func(string) error { return nil } // the aggregated server can need the kubeconfig before the host is ready
 	}
@@ -156,6 +159,20 @@ func (s *serverPair) resolve(namespace, service string) *url.URL {
 		return nil
 	}
 	return new(*s.address)
+}
+
+// signers reads the file each time, because the aggregated server reloads it.
+func (s *serverPair) signers() (*signers.Configuration, error) {
+	select {
+	case <-s.listening:
+	default:
+		return nil, errors.New("the aggregated server has not started")
+	}
+	content, err := userfile.Read(s.options.SignersConfigFile)
+	if err != nil {
+		return nil, err
+	}
+	return signers.Read(content)
 }
 
 // run leaves the APIServices in place. In a data directory that is kept, namespace deletion must still wait for their objects.

@@ -32,6 +32,7 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // FlagSection names the flag set to which Options adds its flags.
@@ -71,6 +72,8 @@ type Aggregated struct {
 	DaemonSetExemptWebhooks []string
 	// Resolve waits for the server, and returns its address. It returns nil for another Service, or if the server does not start.
 	Resolve func(namespace, service string) *url.URL
+	// Signers returns the current content of the server's --signers-config. It fails until the server has started.
+	Signers func() (*signers.Configuration, error)
 	// Webhooks is set by the host, before it starts.
 	Webhooks Webhooks
 }

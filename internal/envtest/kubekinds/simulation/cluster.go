@@ -18,6 +18,7 @@ import (
 	"k8s.io/kubernetes/pkg/serviceaccount"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
+	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // MaxClusterNodes is the size that Kubernetes supports.
@@ -49,6 +50,8 @@ type Cluster struct {
 	AssumeHelmTests bool
 	// Assumed receives what the cluster takes for granted.
 	Assumed *assumptions.Log
+	// Signers returns those of the aggregated server. It is nil if there is none.
+	Signers func() (*signers.Configuration, error)
 	// APIServices is nil if kube-aggregator decides on their availability.
 	APIServices aggregatorclient.Interface
 }

@@ -52,6 +52,9 @@ func (k *kubelet) findObstacle(ctx context.Context, pod *corev1.Pod, node *corev
 	if found := k.admit(ctx, pod, node); found != nil {
 		return found, nil
 	}
+	if found, err := k.checkPodSigners(pod); found != nil || err != nil {
+		return found, err
+	}
 	if found, err := k.checkVolumes(ctx, pod); found != nil || err != nil {
 		return found, err
 	}

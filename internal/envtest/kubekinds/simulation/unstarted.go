@@ -22,6 +22,9 @@ func (m *missingReferences) addUnstarted(ctx context.Context) error {
 		return err
 	}
 	for _, pod := range pods {
+		if _, err := m.checkPodSigners(pod); err != nil {
+			return err
+		}
 		gaps, err := m.findGaps(ctx, pod.Namespace, slices.Concat(volumeReferences(pod), environmentReferences(pod), pullReferences(pod)))
 		if err != nil {
 			return err
