@@ -28,12 +28,15 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
-// The type and name of the RBAC authorizer in an AuthorizationConfiguration. Only the RBAC and Webhook types are supported. The
-// other upstream types either are for nodes or allow everything.
+// The types of authorizers, apart from webhooks. The last two are only modes of a stand-in for kube-apiserver.
 const (
-	typeRBAC = "RBAC"
-	nameRBAC = "rbac"
+	TypeRBAC        = "RBAC"
+	TypeNode        = "Node"
+	TypeAlwaysAllow = "AlwaysAllow"
+	TypeAlwaysDeny  = "AlwaysDeny"
 )
+
+const nameRBAC = "rbac"
 
 // Decider is an authorizer that can also list a user's permissions.
 type Decider interface {
@@ -72,7 +75,7 @@ type decider struct {
 func New(c Config) (*Chain, error) {
 	chain := &Chain{config: c, compiler: cel.NewDefaultCompiler()}
 	if c.File == "" {
-		return chain, chain.activate(&apiserver.AuthorizationConfiguration{Authorizers: []apiserver.AuthorizerConfiguration{{Type: typeRBAC, Name: nameRBAC}}})
+		return chain, chain.activate(&apiserver.AuthorizationConfiguration{Authorizers: []apiserver.AuthorizerConfiguration{{Type: TypeRBAC, Name: nameRBAC}}})
 	}
 	var err error
 	if chain.seen, err = userfile.Read(c.File); err != nil {
@@ -104,7 +107,7 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 	if err != nil {
 		return nil, err
 	}
-	known, repeatable := sets.New(typeRBAC, string(apiserver.TypeWebhook)), sets.New(string(apiserver.TypeWebhook))
+	known, repeatable := sets.New(TypeRBAC, string(apiserver.TypeWebhook)), sets.New(string(apiserver.TypeWebhook))
 	if errs := validation.ValidateAuthorizationConfiguration(compiler, nil, configuration, known, repeatable); len(errs) > 0 {
 		return nil, errs.ToAggregate()
 	}
@@ -114,9 +117,9 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 			return nil, fmt.Errorf("authorizers[%d].webhook.connectionInfo.type: Unsupported value: %q: supported values: %q",
 				i, each.Webhook.ConnectionInfo.Type, apiserver.AuthorizationWebhookConnectionInfoTypeKubeConfigFile)
 		}
-		if each.Type == typeRBAC {
+		if each.Type == TypeRBAC {
 			if each.Name != nameRBAC {
-				return nil, fmt.Errorf("expected name %s for authorizer %s instead of %s", nameRBAC, typeRBAC, each.Name)
+				return nil, fmt.Errorf("expected name %s for authorizer %s instead of %s", nameRBAC, TypeRBAC, each.Name)
 			}
 			hasRBAC = true
 		}

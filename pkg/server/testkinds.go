@@ -10,7 +10,9 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	"k8s.io/apiserver/pkg/authorization/union"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
@@ -20,7 +22,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
-	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
@@ -85,10 +86,14 @@ func (c *Config) compiledGroups() []scheme.Served {
 }
 
 func (c *Config) addTestRoles(policy *rbac.Policy) {
+	isOwn := func(name string) bool { return strings.HasPrefix(name, "pinnace:") }
+	kinds := c.options.TestKinds()
 	// A cluster has none of Pinnace's roles, and Helm would refuse to install the chart that creates them.
-	if kinds := c.options.TestKinds(); kinds != nil && (kinds.ClusterControllers() != nil || kinds.Aggregated() != nil) {
-		isOwn := func(name string) bool { return strings.HasPrefix(name, "pinnace:") }
+	isCluster := kinds != nil && (kinds.ClusterControllers() != nil || kinds.Aggregated() != nil)
+	if isCluster {
 		policy.ClusterRoles = slices.DeleteFunc(policy.ClusterRoles, func(r rbacv1.ClusterRole) bool { return isOwn(r.Name) })
+	}
+	if isCluster || c.options.Test.KubeBindings {
 		policy.ClusterRoleBindings = slices.DeleteFunc(policy.ClusterRoleBindings, func(b rbacv1.ClusterRoleBinding) bool { return isOwn(b.Name) })
 	}
 	for _, role := range c.testKinds.Roles {
@@ -101,13 +106,32 @@ func (c *Config) addTestRoles(policy *rbac.Policy) {
 	}
 }
 
-// orTestAuthorizer returns the authorizer that a test has chosen in place of the usual one, or that one.
+// orTestAuthorizer returns the authorizers that a test has chosen in place of the usual one, or that one.
 func (c *Config) orTestAuthorizer(usual authz.Decider) authz.Decider {
-	switch c.options.Test.Authorizer {
-	case testsettings.AlwaysAllow:
-		return authorizerfactory.NewAlwaysAllowAuthorizer()
-	case testsettings.AlwaysDeny:
-		return authorizerfactory.NewAlwaysDenyAuthorizer()
+	if c.options.Test.Authorizers == nil {
+		return usual
 	}
-	return usual
+	var authorizers []union.NamedAuthorizer
+	var rules []authorizer.RuleResolver
+	for _, mode := range c.options.Test.Authorizers {
+		next := usual
+		switch mode {
+		case authz.TypeAlwaysAllow:
+			next = authorizerfactory.NewAlwaysAllowAuthorizer()
+		case authz.TypeAlwaysDeny:
+			next = authorizerfactory.NewAlwaysDenyAuthorizer()
+		case authz.TypeNode:
+			if c.testKinds.NewNodeAuthorizer == nil {
+				continue // the server has no Nodes
+			}
+			next = c.testKinds.NewNodeAuthorizer()
+		}
+		authorizers = append(authorizers, union.NamedAuthorizer{AuthorizerName: strings.ToLower(mode), Authorizer: next})
+		rules = append(rules, next)
+	}
+	all, _ := union.New(authorizers...) // the names are valid and distinct
+	return struct {
+		authorizer.Authorizer
+		authorizer.RuleResolver
+	}{all, union.NewRuleResolvers(rules...)}
 }

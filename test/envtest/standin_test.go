@@ -154,7 +154,9 @@ func TestKubebuilderCommandLine(t *testing.T) {
 
 func TestDeprecatedFlagTemplates(t *testing.T) {
 	env, g := newEnvironment(t)
-	env.ControlPlane.APIServer.Args = append(slices.Clone(envtest.DefaultKubeAPIServerFlags), "--service-account-issuer", "https://example.com")
+	// kube-apiserver refuses --insecure-port too.
+	templates := slices.DeleteFunc(slices.Clone(envtest.DefaultKubeAPIServerFlags), func(flag string) bool { return strings.HasPrefix(flag, "--insecure-port") })
+	env.ControlPlane.APIServer.Args = append(templates, "--service-account-issuer", "https://example.com")
 	g.Expect(start(g, env).List(t.Context(), &corev1.ServiceAccountList{})).To(Succeed())
 }
 

@@ -143,7 +143,7 @@ func (k *kinds) newServiceStep() (func(context.Context) error, error) {
 	if config.PublicIP == nil {
 		config.PublicIP, _ = utilnet.ChooseHostInterface()
 	}
-	if config.PublicIP.IsGlobalUnicast() {
+	if config.PublicIP.IsGlobalUnicast() && k.options.endpointReconciler != string(reconcilers.NoneEndpointReconcilerType) {
 		adapter := reconcilers.NewEndpointsAdapter(k.client.CoreV1(), k.client.DiscoveryV1())
 		config.EndpointReconciler = reconcilers.NewMasterCountEndpointReconciler(1, adapter)
 	}

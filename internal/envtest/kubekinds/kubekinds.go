@@ -29,6 +29,7 @@ import (
 	"k8s.io/kubernetes/pkg/registry/core/service/ipallocator"
 	"k8s.io/kubernetes/pkg/registry/core/service/portallocator"
 	"k8s.io/kubernetes/pkg/serviceaccount"
+	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/node"
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
@@ -53,11 +54,14 @@ type kinds struct {
 	services       webhook.ServiceResolver
 	clientCA       dynamiccertificates.CAContentProvider
 	trustPublisher *clusterauthenticationtrust.Controller
+	secretTokens   serviceaccount.TokenGenerator
+	publicKeys     serviceaccount.PublicKeysGetter
+	// nodeGraph is nil without the Node authorizer.
+	nodeGraph *node.Graph
 	// aggregator is nil without --proxy-client-cert-file.
 	aggregator *aggregator
-	// cluster and secretTokens are nil except in a test cluster.
-	cluster      *cluster
-	secretTokens serviceaccount.TokenGenerator
+	// cluster is nil except in a test cluster.
+	cluster *cluster
 	// bootstrapped is closed once the initial objects exist.
 	bootstrapped chan struct{}
 }
@@ -86,7 +90,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences,
 		Roles: bootstrappolicy.ClusterRoles(), Bindings: bootstrappolicy.ClusterRoleBindings(),
 		Open: k.open, Serves: k.serves, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
-		SetClientCAs:      k.setClientCAs,
+		SetClientCAs: k.setClientCAs, NewNodeAuthorizer: k.newNodeAuthorizer,
 		AdmissionServices: withAdvice(k.services, admissionAdvice), ConversionServices: withAdvice(k.services, conversionAdvice),
 	}
 	if o.clusterNodes > 0 {
@@ -119,6 +123,10 @@ func (k *kinds) completeComponents(server *genericapiserver.GenericAPIServer, st
 	if k.options.clusterNodes > 0 {
 		k.cluster, errs[1] = k.newCluster()
 	}
+	if k.nodeGraph != nil {
+		k.fillNodeGraph()
+	}
+	k.publishKeys(server)
 	k.trustPublisher = k.newTrustPublisher()
 	return errors.Join(errs[:]...)
 }

@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +19,7 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	cliflag "k8s.io/component-base/cli/flag"
+	"k8s.io/kubernetes/pkg/controlplane/reconcilers"
 	"k8s.io/kubernetes/pkg/features"
 	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
 	"k8s.io/kubernetes/plugin/pkg/admission/defaulttolerationseconds"
@@ -46,11 +49,13 @@ type Options struct {
 	nodePorts          utilnet.PortRange
 	advertiseAddress   net.IP
 	kubernetesNodePort int
+	endpointReconciler string
 
-	issuers, keyFiles     []string
-	signingKeyFile        string
-	maxTokenExpiration    time.Duration
-	extendTokenExpiration bool
+	issuers, keyFiles       []string
+	signingKeyFile, jwksURI string
+	lookUpTokens            bool
+	maxTokenExpiration      time.Duration
+	extendTokenExpiration   bool
 
 	hostsAggregated bool
 	aggregated      testkinds.Aggregated
@@ -65,6 +70,7 @@ func NewOptions(simulatedNodes int) *Options {
 		simulatedNodes: simulatedNodes, runtimeConfig: cliflag.ConfigurationMap{},
 		nodePorts: kubeoptions.DefaultServiceNodePortRange,
 		issuers:   []string{"https://kubernetes.default.svc"}, extendTokenExpiration: true, rejectRedirects: true,
+		lookUpTokens: true, endpointReconciler: string(reconcilers.LeaseEndpointReconcilerType),
 	}
 }
 
@@ -89,6 +95,9 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.Var(&o.nodePorts, "service-node-port-range", "")
 	flags.IPVar(&o.advertiseAddress, "advertise-address", nil, "")
 	flags.IntVar(&o.kubernetesNodePort, "kubernetes-service-node-port", 0, "")
+	flags.StringVar(&o.endpointReconciler, "endpoint-reconciler-type", o.endpointReconciler, "")
+	flags.StringVar(&o.jwksURI, "service-account-jwks-uri", "", "")
+	flags.BoolVar(&o.lookUpTokens, "service-account-lookup", o.lookUpTokens, "")
 	flags.StringArrayVar(&o.issuers, "service-account-issuer", o.issuers, "")
 	flags.StringArrayVar(&o.keyFiles, "service-account-key-file", nil, "")
 	flags.StringVar(&o.signingKeyFile, "service-account-signing-key-file", "", "")
@@ -142,6 +151,12 @@ func (o *Options) Validate() (errs []error) {
 	}
 	if port := o.kubernetesNodePort; port != 0 && !o.nodePorts.Contains(port) {
 		errs = append(errs, fmt.Errorf("--kubernetes-service-node-port must be in the range %s", o.nodePorts))
+	}
+	if known := reconcilers.AllTypes.Names(); !slices.Contains(known, o.endpointReconciler) {
+		errs = append(errs, fmt.Errorf("--endpoint-reconciler-type must be one of %s", strings.Join(known, ", ")))
+	}
+	if uri, err := url.Parse(o.jwksURI); o.jwksURI != "" && (err != nil || uri.Scheme != "https") {
+		errs = append(errs, errors.New("--service-account-jwks-uri must be an HTTPS URL"))
 	}
 	if o.maxTokenExpiration != 0 && o.maxTokenExpiration < time.Hour {
 		errs = append(errs, errors.New("--service-account-max-token-expiration must be at least 1h"))

@@ -97,9 +97,10 @@ func pairs() map[string]pair {
 		"proxy-headers": {flags: `requestheader-username-headers=X-User requestheader-group-headers=X-Group
 			requestheader-extra-headers-prefix=X-Extra- requestheader-uid-headers=X-Uid`},
 		"service-accounts": {flags: `service-account-issuer=https://issuer.example.test service-account-key-file=DIR/signing.key
-			service-account-signing-key-file=DIR/signing.key service-account-max-token-expiration=2h service-account-extend-token-expiration=false`},
+			service-account-signing-key-file=DIR/signing.key service-account-max-token-expiration=2h service-account-extend-token-expiration=false
+			service-account-jwks-uri=https://issuer.example.test/keys service-account-lookup=false`},
 		"services": {flags: `service-cluster-ip-range=fd00::/112,10.1.0.0/24 service-node-port-range=20000-20010 kubernetes-service-node-port=20001
-			advertise-address=fd01::1`},
+			advertise-address=fd01::1 endpoint-reconciler-type=none`},
 		"admission": {flags: `enable-admission-plugins=OwnerReferencesPermissionEnforcement,AlwaysPullImages admission-control-config-file=DIR/admission.yaml
 			default-not-ready-toleration-seconds=1 default-unreachable-toleration-seconds=1 daemonset-namespaces=default`},
 		"no-admission": {flags: "disable-admission-plugins=NamespaceLifecycle,ValidatingAdmissionPolicy,MutatingAdmissionWebhook", check: func(c client) {

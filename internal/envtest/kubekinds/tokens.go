@@ -14,11 +14,13 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/token/union"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/keyutil"
 	"k8s.io/kubernetes/pkg/apis/core"
 	serviceaccountcontroller "k8s.io/kubernetes/pkg/controller/serviceaccount"
+	"k8s.io/kubernetes/pkg/routes"
 	"k8s.io/kubernetes/pkg/serviceaccount"
 )
 
@@ -60,20 +62,25 @@ func (k *kinds) setUpTokens() (authenticator.Token, error) {
 		v1.Secrets().Lister(), v1.ServiceAccounts().Lister(), v1.Pods().Lister(), v1.Nodes().Lister(),
 		webhooks.ValidatingWebhookConfigurations().Lister(), webhooks.MutatingWebhookConfigurations().Lister())
 	requested := serviceaccount.JWTTokenAuthenticator(o.issuers, keys, k.Audiences, serviceaccount.NewValidator(getter))
-	if o.clusterNodes == 0 {
-		return requested, nil
-	}
+	k.publicKeys = keys
 
-	// Only a test cluster fills token Secrets.
 	if k.secretTokens, err = serviceaccount.JWTTokenGenerator(serviceaccount.LegacyIssuer, key); err != nil {
 		return nil, err
 	}
-	validator, err := serviceaccount.NewLegacyValidator(true, getter, k.client.CoreV1())
+	validator, err := serviceaccount.NewLegacyValidator(o.lookUpTokens, getter, k.client.CoreV1())
 	if err != nil {
 		return nil, err
 	}
 	inSecrets := serviceaccount.JWTTokenAuthenticator([]string{serviceaccount.LegacyIssuer}, keys, k.Audiences, validator)
 	return union.New(requested, inSecrets), nil
+}
+
+// publishKeys serves OpenID discovery. As in kube-apiserver, an issuer that is no HTTPS URL has none.
+func (k *kinds) publishKeys(server *genericapiserver.GenericAPIServer) {
+	metadata, err := serviceaccount.NewOpenIDMetadataProvider(k.options.issuers[0], k.options.jwksURI, server.ExternalAddress, k.publicKeys)
+	if err == nil {
+		routes.NewOpenIDMetadataServer(metadata).Install(server.Handler.GoRestfulContainer)
+	}
 }
 
 // secretGetter gives upstream's TokenRequest endpoint the metadata of a Secret, in upstream's internal type.

@@ -49,6 +49,7 @@ func NewAPIServer(o *options.Options) *APIServer {
 	o.Test.NoEmptyLists = true
 	o.Test.IgnoreLosses = true
 	o.Test.KubeFiles = true
+	o.Test.KubeBindings = o.Extension().TestKinds != nil
 	o.ServeTestKinds(o.Extension().TestKinds)
 	return &APIServer{options: o, flags: kubeFlags{runtimeConfig: cliflag.ConfigurationMap{}}}
 }
@@ -82,6 +83,7 @@ func (s *APIServer) Run(ctx context.Context, flagErr error, stderr io.Writer, co
 	running, stop := context.WithCancel(ctx) // also ends with the stand-in for etcd
 	defer stop()
 	completed, err := s.complete(errors.Join(flagErr, s.translate(), s.selectStorage(ctx, stop)))
+	s.dropDefaultHeaders()
 	s.markStarted()
 	if err == nil {
 		err = testkinds.UseKubeGates()
@@ -147,8 +149,11 @@ func (s *APIServer) serve(ctx, running context.Context, o options.CompletedOptio
 	server, err := launcher.InProcess{
 		Options:     o,
 		OwnsProcess: true,
-		Configure:   func(config *genericapiserver.Config) { s.answerHealthCheck(config, ready) },
-		Publish:     func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
+		Configure: func(config *genericapiserver.Config) {
+			s.dropDefaultAuditPolicy(config)
+			s.answerHealthCheck(config, ready)
+		},
+		Publish: func(kubeconfig string) error { return s.publishKubeconfig(ctx, kubeconfig) },
 	}.Start(running)
 	if err != nil {
 		return err

@@ -126,6 +126,8 @@ func roleScript(program, role string, flags []string) string {
 	var listed string
 	if role == RoleEtcd {
 		listed = "\n  --unsafe-no-fsync"
+	} else {
+		flags = append([]string{"--" + endOfSuiteFlag}, flags...)
 	}
 	var quoted strings.Builder
 	for _, flag := range flags {

@@ -12,14 +12,14 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/server/options"
+	"k8s.io/apiserver/pkg/storage/storagebackend"
 	cliflag "k8s.io/component-base/cli/flag"
 
 	"github.com/pinnace-io/pinnace/internal/envtest/standin/etcdrole"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
-	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
@@ -30,8 +30,10 @@ type kubeFlags struct {
 	runtimeConfig      cliflag.ConfigurationMap
 	insecurePort       int
 	storageMediaType   string
+	storageBackend     string
 	// These are the stand-in's own.
 	kubeconfigDir, requestedVersion string
+	suite                           suiteFlags
 	// all also has the flags of "pinnace standalone".
 	all *pflag.FlagSet
 }
@@ -57,23 +59,21 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 	flags.StringVar(&s.flags.storageMediaType, "storage-media-type", "", "")
 	flags.StringVar(&s.flags.kubeconfigDir, "kubeconfig-dir", "", "")
 	flags.StringVar(&s.flags.requestedVersion, VersionFlag, suiteVersion(), "")
+	flags.BoolFunc(endOfSuiteFlag, "", s.recordSuiteFlags)
 	flags.BoolVar(&s.options.Etcd.EnableWatchCache, "watch-cache", true, "")
 	flags.StringSliceVar(&s.options.Etcd.WatchCacheSizes, "watch-cache-sizes", nil, "")
-	// These flags concern kubelets, or test kinds that this server lacks. Using those is an error of its own.
-	etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port
-		service-cluster-ip-range service-node-port-range
-		default-not-ready-toleration-seconds default-unreachable-toleration-seconds
-		kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-preferred-address-types kubelet-timeout
-		proxy-client-cert-file proxy-client-key-file
-		service-account-issuer service-account-jwks-uri service-account-key-file service-account-max-token-expiration
-		service-account-signing-key-file`,
-		"aggregator-reject-forwarding-redirect enable-aggregator-routing service-account-extend-token-expiration service-account-lookup")
-	// These flags only tune the server.
-	etcdrole.IgnoreFlags(flags, `default-watch-cache-size etcd-count-metric-poll-period etcd-db-metric-poll-interval
-		apiserver-count kubelet-port kubelet-read-only-port max-connection-bytes-per-sec
-		etcd-healthcheck-timeout etcd-readycheck-timeout insecure-bind-address
-		lease-reuse-duration-seconds storage-backend`,
-		"alsologtostderr logtostderr permit-address-sharing permit-port-sharing")
+	if s.options.TestKinds() == nil {
+		// These flags concern kinds that this server lacks. Using those is an error of its own.
+		etcdrole.IgnoreFlags(flags, `advertise-address endpoint-reconciler-type kubernetes-service-node-port
+			service-cluster-ip-range service-node-port-range
+			default-not-ready-toleration-seconds default-unreachable-toleration-seconds
+			proxy-client-cert-file proxy-client-key-file
+			service-account-issuer service-account-jwks-uri service-account-key-file service-account-max-token-expiration
+			service-account-signing-key-file`,
+			"aggregator-reject-forwarding-redirect enable-aggregator-routing service-account-extend-token-expiration service-account-lookup")
+	}
+	flags.StringVar(&s.flags.storageBackend, "storage-backend", "", "")
+	addIgnoredFlags(flags)
 	s.flags.all = pflag.NewFlagSet("", pflag.ContinueOnError)
 	for _, set := range sets.FlagSets {
 		s.flags.all.AddFlagSet(set)
@@ -102,21 +102,22 @@ func (s *APIServer) translate() error {
 	if _, err := options.ParseWatchCacheSizes(o.Etcd.WatchCacheSizes); err != nil {
 		errs = append(errs, fmt.Errorf("--watch-cache-sizes: %w", err))
 	}
-	if f.insecurePort != 0 {
-		errs = append(errs, errors.New("--insecure-port is not supported: use controller-runtime v0.9 or later, without InsecureServing"))
+	if f.all.Changed("insecure-port") {
+		errs = append(errs, errors.New("--insecure-port is not supported, and kube-apiserver no longer has it: "+
+			"use controller-runtime v0.9 or later, without InsecureServing and DefaultKubeAPIServerFlags"))
 	}
-	errs = append(errs, s.selectAuthorizer())
+	errs = append(errs, s.selectAuthorizers(), s.flags.checkStorage())
 	errs = append(errs, s.checkRuntimeConfig()...)
 
 	// These plugins admit everything, or act only on test kinds.
 	irrelevant := strings.Fields(`AlwaysAdmit AlwaysPullImages DefaultIngressClass DefaultStorageClass DefaultTolerationSeconds
 		DenyServiceExternalIPs ExtendedResourceToleration ImagePolicyWebhook LimitPodHardAntiAffinityTopology LimitRanger
-		MutatingAdmissionPolicy NamespaceExists NodeDeclaredFeatureValidator PersistentVolumeClaimResize PersistentVolumeLabel
-		PodGroupProtection PodNodeSelector PodResizeValidator PodSecurityPolicy PodTolerationRestriction PodTopologyLabels Priority
+		MutatingAdmissionPolicy NamespaceExists NodeDeclaredFeatureValidator PersistentVolumeClaimResize
+		PodGroupProtection PodNodeSelector PodResizeValidator PodTolerationRestriction PodTopologyLabels Priority
 		ResourceQuota RuntimeClass ServiceAccount StorageObjectInUseProtection TaintNodesByCondition ValidatingAdmissionPolicy`)
 	missing := strings.Fields("AlwaysDeny EventRateLimit NamespaceAutoProvision OwnerReferencesPermissionEnforcement")
 	if o.TestKinds() != nil {
-		irrelevant, missing = strings.Fields("PersistentVolumeLabel PodSecurityPolicy"), []string{"AlwaysDeny"}
+		irrelevant, missing = nil, []string{"AlwaysDeny"}
 	}
 	o.Admission.DisablePlugins = slices.DeleteFunc(o.Admission.DisablePlugins, func(name string) bool {
 		return slices.Contains(irrelevant, name) || slices.Contains(missing, name)
@@ -130,29 +131,22 @@ func (s *APIServer) translate() error {
 	return errors.Join(errs...)
 }
 
+// checkStorage rejects the values that kube-apiserver does not know.
+func (f kubeFlags) checkStorage() error {
+	if f.storageBackend != "" && f.storageBackend != storagebackend.StorageTypeETCD3 {
+		return errors.New("--storage-backend must be etcd3")
+	}
+	if !slices.Contains([]string{"", runtime.ContentTypeJSON, runtime.ContentTypeYAML, runtime.ContentTypeProtobuf}, f.storageMediaType) {
+		return fmt.Errorf("--storage-media-type=%s is unknown", f.storageMediaType)
+	}
+	return nil
+}
+
 // simulatesCluster reports whether the flags ask for more than kube-apiserver does.
 func (s *APIServer) simulatesCluster() bool {
 	kinds := s.options.TestKinds()
 	nodes, _ := s.flags.all.GetInt("simulated-nodes") // only test kinds have this flag
 	return nodes > 0 || (kinds != nil && kinds.Aggregated() != nil)
-}
-
-// selectAuthorizer applies --authorization-mode. The order does not matter: none of these modes overrules a later one.
-func (s *APIServer) selectAuthorizer() error {
-	o, modes := s.options, sets.New(s.flags.authorizationModes...)
-	allow, deny := string(testsettings.AlwaysAllow), string(testsettings.AlwaysDeny)
-	// The Node authorizer has no opinion on the kinds that tests of operators use.
-	if others := sets.List(modes.Clone().Delete("RBAC", "Node", allow, deny)); len(others) > 0 {
-		return fmt.Errorf("--authorization-mode=%s is not supported: use RBAC, or --authorization-config for webhooks", strings.Join(others, ","))
-	}
-	switch {
-	case modes.Has(allow):
-		o.Test.Authorizer = testsettings.AlwaysAllow
-		o.Authentication.Anonymous = false // as in kube-apiserver
-	case modes.Has(deny) && !modes.Has("RBAC"):
-		o.Test.Authorizer = testsettings.AlwaysDeny
-	}
-	return nil
 }
 
 // checkRuntimeConfig rejects the entries that disable a served API, or enable one that is missing.

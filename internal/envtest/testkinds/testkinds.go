@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
+	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -117,6 +118,12 @@ type OpenAPI struct {
 	Name        func(string) (string, spec.Extensions)
 }
 
+// Authorizer can also list a user's permissions.
+type Authorizer interface {
+	authorizer.Authorizer
+	authorizer.RuleResolver
+}
+
 // Parts is what the kinds add to the server. A server without them has the zero value.
 type Parts struct {
 	// Groups names the API groups in which they can be served.
@@ -129,6 +136,9 @@ type Parts struct {
 	// Roles and Bindings replace the bootstrap objects with the same names.
 	Roles    []rbacv1.ClusterRole
 	Bindings []rbacv1.ClusterRoleBinding
+
+	// NewNodeAuthorizer is called before Open, if --authorization-mode has Node.
+	NewNodeAuthorizer func() Authorizer
 
 	// SetClientCAs is called before Open, with the CAs that authenticate users.
 	SetClientCAs func([]dynamiccertificates.CAContentProvider)

@@ -10,8 +10,10 @@ import "net"
 // Server holds the settings of one server. Production has the zero value.
 type Server struct {
 	Etcd Etcd
-	// Authorizer, if set, replaces RBAC.
-	Authorizer Authorizer
+	// Authorizers, if set, replace RBAC. They are in the order of --authorization-mode, and distinct.
+	Authorizers []string
+	// KubeBindings leaves out the bindings that kube-apiserver does not have.
+	KubeBindings bool
 	// NoEmptyLists makes a list of Pods or CRDs fail if the kind is not served. With an empty list, a test could pass without them.
 	NoEmptyLists bool
 	// AllowAllNamespaces permits --daemonset-namespaces=*. In a real cluster, that would need the permissions of an administrator.
@@ -27,15 +29,6 @@ type Server struct {
 // SubprocessEnv sets NoEmptyLists, AllowAllNamespaces, IgnoreLosses and ImmediateProgress in a subprocess. It is no flag, because a
 // test may run the binary of an earlier release.
 const SubprocessEnv = "PINNACE_ENVTEST_SUBPROCESS"
-
-// Authorizer is an authorization mode of kube-apiserver.
-type Authorizer string
-
-// The group system:masters has all permissions in both modes.
-const (
-	AlwaysAllow Authorizer = "AlwaysAllow"
-	AlwaysDeny  Authorizer = "AlwaysDeny"
-)
 
 // Etcd holds the settings of embedded etcd.
 type Etcd struct {
