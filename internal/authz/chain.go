@@ -7,11 +7,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/apis/apiserver"
-	"k8s.io/apiserver/pkg/apis/apiserver/load"
 	"k8s.io/apiserver/pkg/apis/apiserver/validation"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -25,6 +26,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/files/userfile/configcheck"
 	"github.com/pinnace-io/pinnace/internal/files/userfile/kubeconfig"
 )
 
@@ -103,32 +105,32 @@ func parse(content []byte, compiler cel.Compiler) (*apiserver.AuthorizationConfi
 	if err != nil {
 		return nil, err
 	}
-	configuration, err := load.LoadFromData(content)
+	configuration, err := configcheck.Decode[apiserver.AuthorizationConfiguration](content)
 	if err != nil {
 		return nil, err
 	}
-	known, repeatable := sets.New(TypeRBAC, string(apiserver.TypeWebhook)), sets.New(string(apiserver.TypeWebhook))
+	known, repeatable := sets.New(TypeRBAC, TypeNode, string(apiserver.TypeWebhook)), sets.New(string(apiserver.TypeWebhook))
 	if errs := validation.ValidateAuthorizationConfiguration(compiler, nil, configuration, known, repeatable); len(errs) > 0 {
 		return nil, errs.ToAggregate()
 	}
-	hasRBAC := false
 	for i, each := range configuration.Authorizers {
 		if each.Type == apiserver.TypeWebhook && each.Webhook.ConnectionInfo.KubeConfigFile == nil {
 			return nil, fmt.Errorf("authorizers[%d].webhook.connectionInfo.type: Unsupported value: %q: supported values: %q",
 				i, each.Webhook.ConnectionInfo.Type, apiserver.AuthorizationWebhookConnectionInfoTypeKubeConfigFile)
 		}
-		if each.Type == TypeRBAC {
-			if each.Name != nameRBAC {
-				return nil, fmt.Errorf("expected name %s for authorizer %s instead of %s", nameRBAC, TypeRBAC, each.Name)
-			}
-			hasRBAC = true
+		if name := strings.ToLower(string(each.Type)); each.Type != apiserver.TypeWebhook && each.Name != name {
+			return nil, fmt.Errorf("authorizers[%d].name: expected name %s for authorizer %s instead of %q", i, name, each.Type, each.Name)
 		}
 	}
-	if hasRBAC {
+	if hasType(configuration, TypeRBAC) {
 		return configuration, nil
 	}
 	// Require RBAC, because the bootstrap roles that grant access to health checks and discovery have no effect without it.
 	return nil, errors.New("authorizers: Required value: must include an authorizer of type RBAC")
+}
+
+func hasType(configuration *apiserver.AuthorizationConfiguration, wanted apiserver.AuthorizerType) bool {
+	return slices.ContainsFunc(configuration.Authorizers, func(each apiserver.AuthorizerConfiguration) bool { return each.Type == wanted })
 }
 
 // activate builds the authorizers of a configuration and switches to them atomically.
@@ -139,6 +141,9 @@ func (c *Chain) activate(configuration *apiserver.AuthorizationConfiguration) er
 	}}
 	var rules []authorizer.RuleResolver
 	for _, each := range configuration.Authorizers {
+		if each.Type == TypeNode {
+			continue // it grants access to the objects of a node's pods, and there are none
+		}
 		next := c.config.RBAC
 		if each.Type == apiserver.TypeWebhook {
 			var err error

@@ -159,12 +159,15 @@ func TestCheckFile(t *testing.T) {
 	t.Parallel()
 	const head = "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\n"
 	for name, c := range map[string]struct{ text, want string }{
-		"valid":                {text: head + "authorizers: [{type: RBAC, name: rbac}]"},
-		"empty file":           {want: "the file is empty"},
-		"no authorizers":       {text: head, want: "at least one authorization mode must be defined"},
-		"without RBAC":         {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "must include an authorizer of type RBAC"},
-		"missing kubeconfig":   {text: configuration("/none", true), want: "no such file"},
-		"RBAC by another name": {text: head + "authorizers: [{type: RBAC, name: x}]", want: "expected name rbac"},
+		"valid":                   {text: head + "authorizers: [{type: RBAC, name: rbac}]"},
+		"empty file":              {want: "the file is empty"},
+		"no authorizers":          {text: head, want: "at least one authorization mode must be defined"},
+		"without RBAC":            {text: strings.Replace(configuration(webhook(t), true), "- {type: RBAC, name: rbac}\n", "", 1), want: "must include an authorizer of type RBAC"},
+		"missing kubeconfig":      {text: configuration("/none", true), want: "no such file"},
+		"RBAC by another name":    {text: head + "authorizers: [{type: RBAC, name: x}]", want: "authorizers[0].name: expected name rbac"},
+		"Node by another name":    {text: head + "authorizers: [{type: RBAC, name: rbac}, {type: Node, name: x}]", want: "authorizers[1].name: expected name node"},
+		"a cluster's file":        {text: head + "authorizers: [{type: Node, name: node}, {type: RBAC, name: rbac}]"},
+		"a value of another type": {text: head + "authorizers: [{type: RBAC, name: rbac}, {webhook: {timeout: 3}}]", want: "authorizers[1].webhook.timeout: "},
 		"InClusterConfig before RBAC": {
 			text: strings.Replace(configuration("/none", true), "KubeConfigFile, kubeConfigFile: /none", "InClusterConfig", 1),
 			want: `authorizers[0].webhook.connectionInfo.type: Unsupported value: "InClusterConfig"`,
@@ -179,7 +182,7 @@ func TestCheckFile(t *testing.T) {
 		},
 		"second document":      {text: head + "authorizers: [{type: RBAC, name: rbac}]\n---\n" + head, want: "line 4: "},
 		"empty first document": {text: "---\n---\n" + head + "authorizers: [{type: RBAC, name: rbac}]"},
-		"unsupported type":     {text: head + "authorizers: [{type: Node, name: node}]", want: `Unsupported value: "Node"`},
+		"unsupported type":     {text: head + "authorizers: [{type: AlwaysAllow, name: alwaysallow}]", want: `authorizers[0].type: Unsupported value: "AlwaysAllow"`},
 		"unknown field":        {text: head + "authorizer: []", want: `unknown field "authorizer"`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -191,5 +194,21 @@ func TestCheckFile(t *testing.T) {
 				t.Errorf("error is %v, want %q", err, c.want)
 			}
 		})
+	}
+}
+
+func TestNodeGrantsNothing(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "authorization.yaml")
+	write(t, path, "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers: [{type: Node, name: node}, {type: RBAC, name: rbac}]")
+	chain, err := authz.New(authz.Config{RBAC: newFakeRBAC(), File: path})
+	require.NoError(t, err)
+	for name, want := range map[string]authorizer.Decision{"system:node:a": authorizer.DecisionNoOpinion, "ada": authorizer.DecisionAllow} {
+		got, _, err := chain.Authorize(t.Context(), authorizer.AttributesRecord{
+			User: &user.DefaultInfo{Name: name, Groups: []string{user.NodesGroup}}, Verb: "get", Resource: "secrets", ResourceRequest: true,
+		})
+		if got != want || err != nil {
+			t.Errorf("%s: got %v and the error %v, want %v", name, got, err, want)
+		}
 	}
 }
