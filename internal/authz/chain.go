@@ -38,10 +38,8 @@ const (
 	TypeAlwaysDeny  = "AlwaysDeny"
 )
 
-const nameRBAC = "rbac"
-
 // Decider is an authorizer that can also list a user's permissions.
-type Decider interface {
+type Decider = interface {
 	authorizer.Authorizer
 	authorizer.RuleResolver
 }
@@ -50,9 +48,13 @@ type Decider interface {
 type Config struct {
 	// RBAC is the RBAC authorizer.
 	RBAC Decider
-	// File is the path of an AuthorizationConfiguration (apiserver.config.k8s.io/v1), which can add webhooks before or after RBAC. If
-	// it is empty, only RBAC is used.
+	// NewNode is set in a server that has pods. New calls it if the configuration has the Node authorizer, which otherwise has no
+	// opinion, because it grants access to the objects of a node's pods.
+	NewNode func() Decider
+	// File is the path of an AuthorizationConfiguration (apiserver.config.k8s.io/v1), which can add webhooks before or after RBAC.
 	File string
+	// Modes are the types of the authorizers if File is empty. The default is RBAC.
+	Modes []string
 	// ServerID identifies this server in metrics.
 	ServerID string
 }
@@ -63,6 +65,7 @@ type Chain struct {
 	config   Config
 	compiler cel.Compiler
 	seen     []byte
+	node     Decider
 	current  atomic.Pointer[decider]
 }
 
@@ -76,18 +79,33 @@ type decider struct {
 // New returns a Chain. Call Run to reload the configuration file when it changes.
 func New(c Config) (*Chain, error) {
 	chain := &Chain{config: c, compiler: cel.NewDefaultCompiler()}
-	if c.File == "" {
-		return chain, chain.activate(&apiserver.AuthorizationConfiguration{Authorizers: []apiserver.AuthorizerConfiguration{{Type: TypeRBAC, Name: nameRBAC}}})
-	}
-	var err error
-	if chain.seen, err = userfile.Read(c.File); err != nil {
-		return nil, err
-	}
-	configuration, err := parse(chain.seen, chain.compiler)
+	configuration, err := chain.load()
 	if err != nil {
 		return nil, err
 	}
+	if c.NewNode != nil && hasType(configuration, TypeNode) {
+		chain.node = c.NewNode()
+	}
 	return chain, chain.activate(configuration)
+}
+
+// load returns the initial configuration.
+func (c *Chain) load() (_ *apiserver.AuthorizationConfiguration, err error) {
+	if c.config.File != "" {
+		if c.seen, err = userfile.Read(c.config.File); err != nil {
+			return nil, err
+		}
+		return parse(c.seen, c.compiler)
+	}
+	modes := c.config.Modes
+	if len(modes) == 0 {
+		modes = []string{TypeRBAC}
+	}
+	var all []apiserver.AuthorizerConfiguration
+	for _, mode := range modes {
+		all = append(all, apiserver.AuthorizerConfiguration{Type: apiserver.AuthorizerType(mode), Name: strings.ToLower(mode)})
+	}
+	return &apiserver.AuthorizationConfiguration{Authorizers: all}, nil
 }
 
 // CheckFile validates an AuthorizationConfiguration file.
@@ -141,15 +159,26 @@ func (c *Chain) activate(configuration *apiserver.AuthorizationConfiguration) er
 	}}
 	var rules []authorizer.RuleResolver
 	for _, each := range configuration.Authorizers {
-		if each.Type == TypeNode {
-			continue // it grants access to the objects of a node's pods, and there are none
-		}
-		next := c.config.RBAC
-		if each.Type == apiserver.TypeWebhook {
+		var next Decider
+		switch each.Type {
+		case TypeRBAC:
+			next = c.config.RBAC
+		case TypeNode:
+			if c.node == nil {
+				continue
+			}
+			next = c.node
+		case TypeAlwaysAllow:
+			next = authorizerfactory.NewAlwaysAllowAuthorizer()
+		case TypeAlwaysDeny:
+			next = authorizerfactory.NewAlwaysDenyAuthorizer()
+		case apiserver.TypeWebhook:
 			var err error
 			if next, err = c.webhook(each.Name, each.Webhook); err != nil {
 				return fmt.Errorf("webhook %s: %w", each.Name, err)
 			}
+		default:
+			return fmt.Errorf("unknown type of authorizer %q", each.Type)
 		}
 		authorizers = append(authorizers, union.NamedAuthorizer{
 			AuthorizerName: each.Name,

@@ -229,7 +229,9 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 // applyAuthorization gives system:masters full access. Other users are authorized by RBAC and optional webhooks.
 func (m standaloneMode) applyAuthorization() error {
 	chain, err := authz.New(authz.Config{
-		RBAC:     m.orTestAuthorizer(rbac.New(m.Informers.Rbac().V1())),
+		RBAC:     rbac.New(m.Informers.Rbac().V1()),
+		NewNode:  m.testKinds.NewNodeAuthorizer,
+		Modes:    m.options.Test.Authorizers,
 		File:     m.options.AuthorizationConfigFile,
 		ServerID: m.Generic.APIServerID,
 	})

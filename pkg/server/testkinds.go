@@ -10,15 +10,11 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
-	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
-	"k8s.io/apiserver/pkg/authorization/union"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/registry/rest"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints"
-	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
 	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
@@ -104,34 +100,4 @@ func (c *Config) addTestRoles(policy *rbac.Policy) {
 		replaced := func(own rbacv1.ClusterRoleBinding) bool { return own.Name == binding.Name }
 		policy.ClusterRoleBindings = append(slices.DeleteFunc(policy.ClusterRoleBindings, replaced), binding)
 	}
-}
-
-// orTestAuthorizer returns the authorizers that a test has chosen in place of the usual one, or that one.
-func (c *Config) orTestAuthorizer(usual authz.Decider) authz.Decider {
-	if c.options.Test.Authorizers == nil {
-		return usual
-	}
-	var authorizers []union.NamedAuthorizer
-	var rules []authorizer.RuleResolver
-	for _, mode := range c.options.Test.Authorizers {
-		next := usual
-		switch mode {
-		case authz.TypeAlwaysAllow:
-			next = authorizerfactory.NewAlwaysAllowAuthorizer()
-		case authz.TypeAlwaysDeny:
-			next = authorizerfactory.NewAlwaysDenyAuthorizer()
-		case authz.TypeNode:
-			if c.testKinds.NewNodeAuthorizer == nil {
-				continue // the server has no Nodes
-			}
-			next = c.testKinds.NewNodeAuthorizer()
-		}
-		authorizers = append(authorizers, union.NamedAuthorizer{AuthorizerName: strings.ToLower(mode), Authorizer: next})
-		rules = append(rules, next)
-	}
-	all, _ := union.New(authorizers...) // the names are valid and distinct
-	return struct {
-		authorizer.Authorizer
-		authorizer.RuleResolver
-	}{all, union.NewRuleResolvers(rules...)}
 }

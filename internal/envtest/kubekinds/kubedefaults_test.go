@@ -107,10 +107,10 @@ func testEndpointReconciler(s suite) {
 // The flags of the command work beside the mode that controller-runtime sets.
 func testAuthorizersOfUser(s suite) {
 	file := filepath.Join(s.TempDir(), "authorization.yaml")
-	ts.WriteFile(s.T, file, "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers: [{type: RBAC, name: rbac}]")
-	for flag, want := range map[string]string{"--authorization-mode=Node,RBAC": `"items"`, "--authorization-config=" + file: `"code":403`} {
+	ts.WriteFile(s.T, file, "apiVersion: apiserver.config.k8s.io/v1\nkind: AuthorizationConfiguration\nauthorizers: [{type: Node, name: node}, {type: RBAC, name: rbac}]")
+	for _, flag := range []string{"--authorization-mode=Node,RBAC", "--authorization-config=" + file} {
 		c, stop := s.startServer(s.setUp("--", flag), "--authorization-mode=RBAC")
-		c.as("system:node:a", "system:nodes").want("GET", core+"services", "", want)
+		c.as("system:node:a", "system:nodes").want("GET", core+"services", "", `"items"`)
 		c.as("nobody").want("GET", core+"services", "", `"code":403`)
 		stop()
 	}

@@ -102,8 +102,7 @@ func (p probe) send(c client, attempt int) string {
 		text, err = json.Marshal(response.Object)
 		require.NoError(c, err)
 	}
-	// The stand-in's modes take the place of RBAC, whose name then precedes their reasons.
-	return fmt.Sprint(response.Code, " ", strings.ReplaceAll(varying.ReplaceAllString(string(text), "*"), "rbac: ", ""))
+	return fmt.Sprint(response.Code, " ", varying.ReplaceAllString(string(text), "*"))
 }
 
 // writeAdmissionConfiguration configures the plugins that do not start without that.

@@ -119,7 +119,7 @@ type OpenAPI struct {
 }
 
 // Authorizer can also list a user's permissions.
-type Authorizer interface {
+type Authorizer = interface {
 	authorizer.Authorizer
 	authorizer.RuleResolver
 }
@@ -137,7 +137,7 @@ type Parts struct {
 	Roles    []rbacv1.ClusterRole
 	Bindings []rbacv1.ClusterRoleBinding
 
-	// NewNodeAuthorizer is called before Open, if --authorization-mode has Node.
+	// NewNodeAuthorizer is called before Open, if the server has the Node authorizer.
 	NewNodeAuthorizer func() Authorizer
 
 	// SetClientCAs is called before Open, with the CAs that authenticate users.
