@@ -162,10 +162,10 @@ func TestDeprecatedFlagTemplates(t *testing.T) {
 
 func TestUnsupportedFlags(t *testing.T) {
 	env, g := newEnvironment(t)
-	env.ControlPlane.APIServer.Configure().Set("oidc-client-id", "a").Append("enable-admission-plugins", "AlwaysDeny")
+	env.ControlPlane.APIServer.Configure().Set("cloud-provider", "a").Append("enable-admission-plugins", "AlwaysDeny")
 	env.ControlPlane.Etcd.Configure().Set("auth-token", "simple")
 	_, err := env.Start()
-	g.Expect(err).To(MatchError(And(ContainSubstring("--oidc-client-id"), ContainSubstring("AlwaysDeny"), ContainSubstring("--auth-token"))))
+	g.Expect(err).To(MatchError(And(ContainSubstring("--cloud-provider"), ContainSubstring("AlwaysDeny"), ContainSubstring("--auth-token"))))
 }
 
 func TestUnsupportedFlagWithOnlyWebhooks(t *testing.T) {

@@ -36,8 +36,10 @@ type pair struct {
 	quiet bool
 }
 
-// unpaired matches the flags that every pair sets, and those that only tune another flag's client or output.
-var unpaired = regexp.MustCompile(`^(aggregated|data-dir|secure-port|etcd-(cafile|certfile|keyfile)|audit-(webhook|log)-.+|log-(text|json)-.+)$`)
+// unpaired matches the flags that every pair sets, those that only tune another flag's client or output, and those that need another
+// cluster or an earlier run.
+var unpaired = regexp.MustCompile(`^(aggregated|data-dir|secure-port|etcd-(cafile|certfile|keyfile)|audit-(webhook|log)-.+|log-(text|json)-.+|` +
+	`oidc-(username|groups|signing|required)-.+|authentication-token-webhook-(version|cache-ttl)|pod-login-.+|move-embedded-etcd)$`)
 
 const authorities = "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities"
 
@@ -90,6 +92,8 @@ func pairs() map[string]pair {
 		"authentication": {flags: `anonymous-auth=false token-auth-file=DIR/tokens.csv enable-bootstrap-token-auth=true client-ca-file=DIR/tls.crt
 			api-audiences=other daemonset-namespaces=default`},
 		"authentication-config": {flags: "authentication-config=DIR/authentication.yaml authorization-config=DIR/authorization.yaml"},
+		"token-providers": {flags: `oidc-issuer-url=https://127.0.0.1:PORT oidc-client-id=app oidc-ca-file=DIR/tls.crt
+			authentication-token-webhook-config-file=DIR/webhook.kubeconfig daemonset-namespaces=default`},
 		"front-proxy": {flags: `proxy-client-cert-file=DIR/proxy.crt proxy-client-key-file=DIR/proxy.key requestheader-client-ca-file=DIR/proxy-ca.crt
 			allow-any-proxy-name=true aggregator-reject-forwarding-redirect=false enable-aggregator-routing=true`},
 		"proxy-names": {flags: `proxy-client-cert-file=DIR/proxy.crt proxy-client-key-file=DIR/proxy.key requestheader-client-ca-file=DIR/proxy-ca.crt
@@ -137,6 +141,7 @@ func writePairFiles(t *testing.T, dir string) {
 		"authorization.yaml":  configuration + "AuthorizationConfiguration\nauthorizers: [{type: RBAC, name: rbac}]",
 		"admission.yaml":      configuration + "AdmissionConfiguration",
 		"tracing.yaml":        configuration + "TracingConfiguration\nendpoint: 127.0.0.1:1",
+		"webhook.kubeconfig":  "{apiVersion: v1, kind: Config, current-context: a, contexts: [{name: a, context: {cluster: a}}], clusters: [{name: a, cluster: {server: 'https://127.0.0.1:1'}}]}",
 		"audit.yaml":          "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: Metadata}]",
 	} {
 		ts.WriteFile(t, filepath.Join(dir, name), content)

@@ -10,7 +10,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,19 +36,30 @@ const refused = "401"
 // administrator's configuration.
 var subjects = map[string]func(t *testing.T, flags []string) *rest.Config{
 	"kube-apiserver": func(t *testing.T, flags []string) *rest.Config {
-		if _, err := kube.Assets(); err != nil {
-			t.Skip(err)
-		}
-		cluster := &kube.Cluster{Dir: t.TempDir(), Args: flags}
-		require.NoError(t, cluster.Start(t.Context()))
-		t.Cleanup(func() { require.NoError(t, cluster.Stop(context.WithoutCancel(t.Context()))) })
-		config, err := cluster.User("admin", "system:masters")
+		return startCluster(t, "", flags)
+	},
+	"stand-in": func(t *testing.T, flags []string) *rest.Config {
+		setUp := exec.CommandContext(t.Context(), ts.Binary(t), "setup-envtest")
+		setUp.Env = append(os.Environ(), "XDG_CACHE_HOME="+t.TempDir())
+		dir, err := setUp.Output()
 		require.NoError(t, err)
-		return config
+		return startCluster(t, filepath.Join(strings.TrimSpace(string(dir)), "kube-apiserver"), flags)
 	},
 	"standalone": func(t *testing.T, flags []string) *rest.Config {
 		return ts.StartProcess(t, filepath.Join(t.TempDir(), "data"), flags...).Config
 	},
+}
+
+func startCluster(t *testing.T, apiServer string, flags []string) *rest.Config {
+	if _, err := kube.Assets(); err != nil {
+		t.Skip(err)
+	}
+	cluster := &kube.Cluster{APIServer: apiServer, Dir: t.TempDir(), Args: flags}
+	require.NoError(t, cluster.Start(t.Context()))
+	t.Cleanup(func() { require.NoError(t, cluster.Stop(context.WithoutCancel(t.Context()))) })
+	config, err := cluster.User("admin", "system:masters")
+	require.NoError(t, err)
+	return config
 }
 
 func TestTokenProviders(t *testing.T) {
