@@ -43,8 +43,8 @@ type Config struct {
 	// TokenFile is the path of an optional static token file in kube-apiserver's CSV format: token, user, UID and an optional quoted
 	// list of groups. Run reloads it when it changes.
 	TokenFile string
-	// KubeTokenFile reads TokenFile as kube-apiserver does: once, and with every line as a user. It is for tests.
-	KubeTokenFile bool
+	// KubeTokens, for tests, does as kube-apiserver: it reads TokenFile once, with every line as a user, and caches every valid token.
+	KubeTokens bool
 	// BootstrapTokens, if set, authenticates Kubernetes bootstrap tokens. Its results are not cached.
 	BootstrapTokens authenticator.Token
 	// ServiceAccountTokens, if set, authenticates the tokens of ServiceAccounts. Its results are not cached.
@@ -97,7 +97,7 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	}()
 	a := &Authenticator{cancel: cancel, endsWatches: config.TokenFile != "" || config.PodLogins != nil}
 	var authenticators []authenticator.Token
-	if config.TokenFile != "" && config.KubeTokenFile {
+	if config.TokenFile != "" && config.KubeTokens {
 		tokens, err := tokenfile.NewCSV(config.TokenFile)
 		if err != nil {
 			return nil, err
@@ -114,13 +114,6 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 	}
 	if config.ServiceAccountTokens != nil {
 		authenticators = append(authenticators, config.ServiceAccountTokens)
-	}
-	if config.PodLogins != nil {
-		pods, err := newPodTokens(*config.PodLogins)
-		if err != nil {
-			return nil, err
-		}
-		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, pods))
 	}
 	if config.BootstrapTokens != nil {
 		authenticators = append(authenticators, authenticator.WrapAudienceAgnosticToken(config.Audiences, config.BootstrapTokens))
@@ -151,8 +144,27 @@ func New(ctx context.Context, config Config) (_ *Authenticator, err error) {
 		}
 		authenticators = append(authenticators, webhook)
 	}
-	a.Request = config.requestAuthenticator(tokenunion.New(authenticators...), anonymousConfig)
+	tokens, err := config.tokenAuthenticator(authenticators)
+	if err != nil {
+		return nil, err
+	}
+	a.Request = config.requestAuthenticator(tokens, anonymousConfig)
 	return a, nil
+}
+
+func (c Config) tokenAuthenticator(methods []authenticator.Token) (authenticator.Token, error) {
+	tokens := tokenunion.New(methods...)
+	if c.KubeTokens {
+		tokens = cache.New(tokens, true, jwtCacheTTL, 0)
+	}
+	if c.PodLogins == nil {
+		return tokens, nil
+	}
+	pods, err := newPodTokens(*c.PodLogins)
+	if err != nil {
+		return nil, err
+	}
+	return pods.route(c.Audiences, tokens), nil
 }
 
 func (c Config) requestAuthenticator(token authenticator.Token, anonymousConfig apiserver.AnonymousAuthConfig) authenticator.Request {

@@ -5,6 +5,7 @@ package authn
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -20,19 +21,25 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/plugin/pkg/authenticator/token/webhook"
 	authenticationv1client "k8s.io/client-go/kubernetes/typed/authentication/v1"
+	"k8s.io/utils/lru"
 
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
 const (
-	// podReviewPeriod is how long the cluster's answer is cached, and how often the token of a watch is checked again.
+	// podReviewPeriod is how long the cluster's response is cached, and how often the token of a watch is checked again.
 	podReviewPeriod  = 10 * time.Second
 	podReviewTimeout = 10 * time.Second
+	// maxPodTokenBytes is ten times the usual size.
+	maxPodTokenBytes  = 16 << 10
+	maxKnownPodTokens = 20_000
 )
 
 // PodLogins lets the service accounts of a cluster log in.
 type PodLogins struct {
-	Cluster authenticationv1client.AuthenticationV1Interface
+	// FirstReviews is for new tokens, which anyone can forge. LaterReviews is for those that the cluster has accepted before. They need
+	// separate rate limits, so that a flood of the former ends no pod's access.
+	FirstReviews, LaterReviews authenticationv1client.AuthenticationV1Interface
 	// Audience identifies this server, and must be a token's only audience.
 	Audience string
 }
@@ -44,28 +51,57 @@ type podTokens struct {
 }
 
 func newPodTokens(config PodLogins) (*podTokens, error) {
-	// Without implicit audiences, an answer that does not confirm the audience is a refusal.
-	retries := wait.Backoff{Duration: 200 * time.Millisecond, Factor: 2, Steps: 3}
-	reviews, err := webhook.NewFromInterface(config.Cluster, nil, retries, podReviewTimeout, webhook.AuthenticatorMetrics{
-		RecordRequestTotal:   func(context.Context, string) {},
-		RecordRequestLatency: func(context.Context, string, float64) {},
-	})
+	first, err := newClusterReviews(config.FirstReviews)
 	if err != nil {
 		return nil, err
 	}
+	later, err := newClusterReviews(config.LaterReviews)
+	if err != nil {
+		return nil, err
+	}
+	accepted := lru.New(maxKnownPodTokens)
+	reviews := authenticator.TokenFunc(func(ctx context.Context, token string) (*authenticator.Response, bool, error) {
+		digest, cluster := sha256.Sum256([]byte(token)), first
+		if _, known := accepted.Get(digest); known {
+			cluster = later
+		}
+		response, ok, err := cluster.AuthenticateToken(ctx, token)
+		if ok {
+			accepted.Add(digest, nil)
+		}
+		return response, ok, err
+	})
 	return &podTokens{audience: config.Audience, reviews: cache.New(reviews, false, podReviewPeriod, podReviewPeriod)}, nil
 }
 
-// AuthenticateToken implements authenticator.Token. The cluster sees no token that is meant for anyone else, so its outage delays
-// no other login.
+func newClusterReviews(cluster authenticationv1client.AuthenticationV1Interface) (authenticator.Token, error) {
+	// Without implicit audiences, a response that does not confirm the audience is a refusal.
+	retries := wait.Backoff{Duration: 200 * time.Millisecond, Factor: 2, Steps: 3}
+	return webhook.NewFromInterface(cluster, nil, retries, podReviewTimeout, webhook.AuthenticatorMetrics{
+		RecordRequestTotal:   func(context.Context, string) {},
+		RecordRequestLatency: func(context.Context, string, float64) {},
+	})
+}
+
+// route keeps the two kinds of tokens apart. The cluster sees no token that is meant for anyone else, so its outage delays no other
+// login. A token webhook sees no pod's token, even one that the cluster has refused.
+func (p *podTokens) route(audiences authenticator.Audiences, others authenticator.Token) authenticator.Token {
+	pods := authenticator.WrapAudienceAgnosticToken(audiences, p)
+	return authenticator.TokenFunc(func(ctx context.Context, token string) (*authenticator.Response, bool, error) {
+		switch claimed := claimedAudiences(token); {
+		case !slices.Contains(claimed, p.audience):
+			return others.AuthenticateToken(ctx, token)
+		case len(claimed) > 1:
+			return nil, false, fmt.Errorf("a service account token must have no audience besides %s", p.audience)
+		case len(token) > maxPodTokenBytes:
+			return nil, false, fmt.Errorf("a service account token can have at most %d bytes", maxPodTokenBytes)
+		}
+		return pods.AuthenticateToken(ctx, token)
+	})
+}
+
+// AuthenticateToken implements authenticator.Token.
 func (p *podTokens) AuthenticateToken(ctx context.Context, token string) (*authenticator.Response, bool, error) {
-	audiences := claimedAudiences(token)
-	if !slices.Contains(audiences, p.audience) {
-		return nil, false, nil
-	}
-	if len(audiences) > 1 {
-		return nil, false, fmt.Errorf("a service account token must have no audience besides %s", p.audience)
-	}
 	info, err := p.review(ctx, token)
 	if err != nil {
 		return nil, false, err

@@ -27,14 +27,18 @@ func (m standaloneMode) podLogins(ctx context.Context) (*authn.PodLogins, error)
 		return nil, err
 	}
 	config.QPS, config.Burst = 200, 400 // as k8s.io/apiserver allows for delegated authentication
-	cluster, err := authenticationv1client.NewForConfig(config)
+	first, err := authenticationv1client.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	later, err := authenticationv1client.NewForConfig(config)
 	if err != nil {
 		return nil, err
 	}
 	if m.options.SecureServing.ServerCert.CertKey.CertFile == "" { // the server's CA does not verify a provided certificate
-		m.tasks = append(m.tasks, hostbundle.ServingRoots{Host: cluster.RESTClient(), Name: o.Host(), Roots: m.confirmedRoots}.Run)
+		m.tasks = append(m.tasks, hostbundle.ServingRoots{Host: later.RESTClient(), Name: o.Host(), Roots: m.confirmedRoots}.Run)
 	}
-	return &authn.PodLogins{Cluster: cluster, Audience: o.Host()}, nil
+	return &authn.PodLogins{FirstReviews: first, LaterReviews: later, Audience: o.Host()}, nil
 }
 
 // confirmedRoots returns none on a replica that may have missed the removal of a key, so that it does not publish that key again.

@@ -202,7 +202,7 @@ func (m standaloneMode) applyAuthentication(ctx context.Context, client kubernet
 		ClientCAs:            clientCAs,
 		FrontProxy:           frontProxy,
 		TokenFile:            o.TokenFile,
-		KubeTokenFile:        m.options.Test.KubeFiles,
+		KubeTokens:           m.options.Test.KubeFiles,
 		BootstrapTokens:      m.bootstrapTokens(client),
 		ServiceAccountTokens: m.testKinds.Tokens,
 		PodLogins:            pods,

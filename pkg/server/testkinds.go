@@ -32,7 +32,8 @@ func (c *Config) applyTestKinds() (err error) {
 	}
 	server := testkinds.Server{
 		Generic: c.Generic, ClientConfig: c.controllerClientConfig(), Informers: c.Informers, DataDir: o.DataDir,
-		Audiences: o.Authentication.APIAudiences, DeletesNamespaces: o.RunsController(namespace.Name), RunsController: o.RunsController,
+		Audiences: o.Authentication.APIAudiences, OIDCIssuer: o.OIDC.IssuerURL,
+		DeletesNamespaces: o.RunsController(namespace.Name), RunsController: o.RunsController,
 		Discovery: c.delegation.groups.Record(c.Generic.AggregatedDiscoveryGroupManager),
 	}
 	for _, group := range c.Served {

@@ -129,9 +129,10 @@ func TestRefusalsOfKubeAPIServer(t *testing.T) {
 		"--insecure-port=0":                                        "--insecure-port",
 		"--kubelet-timeout=5":                                      "--kubelet-timeout",
 		"--logtostderr":                                            "--logtostderr",
-		"--service-account-jwks-uri=http://example.test":           "--service-account-jwks-uri",
-		"--storage-backend=etcd2":                                  "--storage-backend",
-		"--storage-media-type=json":                                "--storage-media-type",
+		"--oidc-client-id=a --oidc-issuer-url=https://127.0.0.1:1 --service-account-issuer=https://127.0.0.1:1": "must differ",
+		"--service-account-jwks-uri=http://example.test":                                                        "--service-account-jwks-uri",
+		"--storage-backend=etcd2":   "--storage-backend",
+		"--storage-media-type=json": "--storage-media-type",
 	} {
 		wantRefusal(t, standIns, flags, text)
 		cluster := &kube.Cluster{Args: strings.Fields(flags)}

@@ -32,6 +32,7 @@ func TestVersionInMakefile(t *testing.T) {
 		"computed": {"test:\n\t" + recipeServer + "\nENVTEST_K8S_VERSION = '$(shell echo 1.34).x' # a comment", false},
 		"target":   {"ENVTEST_K8S_VERSION := 1.36\ntest: ENVTEST_K8S_VERSION := 1.34\ntest:\n\t" + recipeServer, false},
 		"sub-make": {"ifeq ($(MAKELEVEL),$(TOP))\nENVTEST_K8S_VERSION = 1.34\nendif\ntest:\n\texec $(MAKE) inner TOP=none\ninner:\n\t" + recipeServer, false},
+		"make -e":  {"ifneq ($(MAKELEVEL),$(TOP))\nENVTEST_K8S_VERSION ?= 1.34\nendif\ntest:\n\texec $(MAKE) -e inner TOP=none\ninner:\n\t" + recipeServer, false},
 		"assets":   {"test:\n\tKUBEBUILDER_ASSETS=bin/k8s/1.34.1-linux-amd64 " + recipeServer, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -79,6 +80,7 @@ func TestMakefileOutcomes(t *testing.T) {
 		"literal version":              {makefile: "test:\n\tA=$(shell " + recipeUse + "1.34) " + briefServer + " || true", want: override, fails: true},
 		"unserved literal":             {makefile: "test:\n\tA=$(shell " + recipeUse + "1.30) " + briefServer + " || true", want: override, fails: true},
 		"no version for setup-envtest": {makefile: "ENVTEST_K8S_VERSION ?= 1.34\ntest:\n\tA=$(shell " + recipeUse + ") " + briefServer + " || true"},
+		"catch-all rule":               {makefile: "test:\n\techo done\nMakefile: ;\n%: force\n\techo $@\nforce: ;", want: "done", unwanted: "prelude"},
 		"own name":                     {makefile: "test:\n\techo '<$(strip $(MAKEFILE_LIST))>'", want: "<Makefile>"},
 		"own GODEBUG": {
 			makefile: "ENVTEST_K8S_VERSION ?= 1.34\nexport GODEBUG = a=1\ntest:\n\t" + briefServer + " || true", want: "replaced GODEBUG",

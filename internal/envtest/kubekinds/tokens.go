@@ -6,8 +6,10 @@ package kubekinds
 import (
 	"context"
 	"crypto"
+	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -27,6 +29,9 @@ import (
 // setUpTokens sets the issuers of ServiceAccount tokens, and returns their authenticator.
 func (k *kinds) setUpTokens() (authenticator.Token, error) {
 	o := k.options
+	if k.OIDCIssuer != "" && slices.Contains(o.issuers, k.OIDCIssuer) {
+		return nil, errors.New("--oidc-issuer-url must differ from --service-account-issuer")
+	}
 	keyFile := o.signingKeyFile
 	if keyFile == "" {
 		keyFile = filepath.Join(k.DataDir, "service-account.key")

@@ -18,13 +18,14 @@ const makeVersionVariable = "PINNACE_ENVTEST_MAKE_VERSION"
 const makeVersionSetting = "pinnaceenvtestversion="
 
 // makePrelude is read by make before each Makefile. Exporting VersionVariable itself would define it, and so disable the Makefile's
-// "?=". A sub-make that sets no version keeps that of its parent.
-const makePrelude = `MAKEFILE_LIST := $(filter-out $(lastword $(MAKEFILE_LIST)),$(MAKEFILE_LIST))
+// "?=". A sub-make that sets no version keeps that of its parent. The empty rule keeps a catch-all rule from remaking this file.
+const makePrelude = `$(lastword $(MAKEFILE_LIST)): ;
+MAKEFILE_LIST := $(filter-out $(lastword $(MAKEFILE_LIST)),$(MAKEFILE_LIST))
 ifndef pinnace.included
 pinnace.included := true
 pinnace.version := $(value ` + makeVersionVariable + `)
 pinnace.godebug := $(value GODEBUG)
-export ` + makeVersionVariable + ` = $(strip $(if $(value ` + VersionVariable + `),$(` + VersionVariable + `),$(pinnace.version)))
+override export ` + makeVersionVariable + ` = $(strip $(if $(value ` + VersionVariable + `),$(` + VersionVariable + `),$(pinnace.version)))
 export GODEBUG = $(pinnace.godebug),` + makeVersionSetting + `$(` + makeVersionVariable + `)
 endif
 `

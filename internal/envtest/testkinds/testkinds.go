@@ -95,6 +95,8 @@ type Server struct {
 	DataDir      string
 	// Audiences is the value of --api-audiences.
 	Audiences authenticator.Audiences
+	// OIDCIssuer is the value of --oidc-issuer-url.
+	OIDCIssuer string
 	// OwnResources are served by Pinnace's registries.
 	OwnResources []schema.GroupVersionResource
 	// DeletesNamespaces is true if the namespace controller runs.
