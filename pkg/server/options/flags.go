@@ -63,26 +63,7 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 		o.addProjectionFlags(sets.FlagSet("Cluster"))
 		o.addImportFlags(sets.FlagSet("Cluster"))
 	}
-	storage := sets.FlagSet("Storage")
-	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,
-		"Directory for the server's data. It holds embedded etcd and, in standalone mode, the certificates and the admin kubeconfig. Created if it does not exist.")
-	storage.Var((*byteCount)(&o.QuotaBytes), "etcd-quota-bytes",
-		"Storage quota of embedded etcd, in bytes or as a quantity such as 2Gi. Above it, only revoking, deleting and CA rotation are accepted. Also assumed for an external etcd that does not report its quota.")
-	storage.StringSliceVar(&o.Etcd.StorageConfig.Transport.ServerList, "etcd-servers", o.Etcd.StorageConfig.Transport.ServerList,
-		"External etcd endpoints to use instead of embedded etcd. A comma-separated list of scheme://host:port.")
-	pick(storage, o.Etcd.AddFlags,
-		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
-		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
-	track(storage.Lookup("etcd-prefix"), &o.EtcdPrefixSet)
-	if o.Cluster == nil {
-		storage.BoolVar(&o.MoveEmbeddedEtcd, "move-embedded-etcd", o.MoveEmbeddedEtcd,
-			"Before starting, move the database in --data-dir to --etcd-servers, where --etcd-prefix must be empty. Does nothing after the move.")
-	}
-	o.Backup.addFlags(storage)
-	if o.Cluster != nil && o.extension.StoresNothing() {
-		// The flags remain valid, so that a server keeps starting when it stops storing its last kind.
-		storage.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
-	}
+	o.addStorageFlags(sets.FlagSet("Storage"))
 
 	apis := sets.FlagSet("APIs")
 	apis.BoolVar(&o.AllowPrivileged, "allow-privileged", o.AllowPrivileged,
@@ -161,6 +142,28 @@ func (o *Options) addBuiltinFlags(sets *cliflag.NamedFlagSets) {
 	overrideUsage(sets)
 	for _, flags := range sets.FlagSets {
 		userfile.ExtendDurationFlags(flags, userfile.AllowNegative)
+	}
+}
+
+func (o *Options) addStorageFlags(storage *pflag.FlagSet) {
+	storage.StringVar(&o.DataDir, "data-dir", o.DataDir,
+		"Directory for the server's data. It holds embedded etcd and, in standalone mode, the certificates and the admin kubeconfig. Created if it does not exist.")
+	storage.Var((*byteCount)(&o.QuotaBytes), "etcd-quota-bytes",
+		"Storage quota of embedded etcd, in bytes or as a quantity such as 2Gi. Above it, only revoking, deleting and CA rotation are accepted. Also assumed for an external etcd that does not report its quota.")
+	storage.StringSliceVar(&o.Etcd.StorageConfig.Transport.ServerList, "etcd-servers", o.Etcd.StorageConfig.Transport.ServerList,
+		"External etcd endpoints to use instead of embedded etcd. A comma-separated list of scheme://host:port.")
+	pick(storage, o.Etcd.AddFlags,
+		"etcd-prefix", "etcd-cafile", "etcd-certfile", "etcd-keyfile", "etcd-compaction-interval",
+		"encryption-provider-config", "encryption-provider-config-automatic-reload", "delete-collection-workers")
+	track(storage.Lookup("etcd-prefix"), &o.EtcdPrefixSet)
+	if o.Cluster == nil {
+		storage.BoolVar(&o.MoveEmbeddedEtcd, "move-embedded-etcd", o.MoveEmbeddedEtcd,
+			"Before starting, move the database in --data-dir to --etcd-servers, where --etcd-prefix must be empty. Does nothing after the move.")
+	}
+	o.Backup.addFlags(storage)
+	if o.Cluster != nil && o.extension.StoresNothing() {
+		// The flags remain valid, so that a server keeps starting when it stops storing its last kind.
+		storage.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
 	}
 }
 
