@@ -200,7 +200,7 @@ func columnNamed(name string) int {
 }
 
 func (p *tokenParser) checkToken(line string, r row) error {
-	token, unquoted := r.values[tokenColumn], r.unquoted[tokenColumn]
+	token, name, unquoted := r.values[tokenColumn], r.values[nameColumn], r.unquoted[tokenColumn]
 	// In a line such as "t;ann;1;a,b,c", the wrong separator makes several columns one token.
 	for _, other := range ",;\t|" {
 		if strings.ContainsRune(unquoted, other) && strings.Count(line, string(other)) >= uidColumn {
@@ -208,10 +208,12 @@ func (p *tokenParser) checkToken(line string, r row) error {
 		}
 	}
 	switch {
-	case token == "", r.values[nameColumn] == "":
+	case token == "", name == "":
 		return errors.New(`the token and the user name must not be empty; to skip a line, start it with "#"`)
 	case placeholder.MatchString(token), variable.MatchString(token), strings.Contains(token, "{{"):
 		return errors.New("the token is or contains a placeholder; replace it with a random token of letters and digits")
+	case len(token) < 16 && len(name) >= 32 && looksRandom(name) && !strings.ContainsAny(name, "@:.| "):
+		return errors.New("the user name looks random, and the token does not; the token belongs in the first column")
 	case strings.ContainsFunc(token, unicode.IsSpace):
 		return errors.New("the token contains a space")
 	case strings.HasPrefix(unquoted, "//"), strings.HasPrefix(unquoted, "/*"), strings.HasPrefix(unquoted, "--"):
