@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/printable"
@@ -28,7 +30,10 @@ func warnAboutRequested(ctx context.Context, c *clientCommand, pki pkiclient.Int
 	valid, inGrace, err := caclient.CountRequested(ctx, pki, user)
 	done()
 	list := c.Root().Name() + " certificate list --requester=" + printable.ShellWord(user)
-	if err != nil {
+	if apierrors.IsUnauthorized(err) {
+		c.report("This command's own login has ended; the server renews admin.kubeconfig by itself. With a valid one, review what user %q has requested: %s", user, list)
+		return
+	} else if err != nil {
 		c.report("Warning: cannot count the certificates that user %q has requested or enrolled (%v); review with: %s", user, err, list)
 		return
 	}

@@ -50,7 +50,7 @@ func grantFindings(report grantstate.Report) (out []Finding) {
 	if report.LoginsHeld {
 		out = append(out, Finding{
 			Status: Problem, Message: "logins are on hold: " + rollback.LoginsNotice,
-			Remedy: "first repeat the revocations that were made after the backup", Command: "pinnace certificate resume-renewals",
+			Remedy: "repeat the revocations that were made after the backup, and then end the hold", Command: "pinnace certificate resume-renewals",
 		})
 	}
 	for _, group := range report.Stopped() {

@@ -44,48 +44,82 @@ func podLogins(ctx context.Context, insp *inspection) ([]Finding, error) {
 	}
 	unpublished, bundleErr := insp.loginBundle(ctx, server, clients)
 	out = append(out, unpublished...)
-	if len(clients.withoutToken) > 0 {
-		out = append(out, Finding{
-			Status:  Warning,
-			Message: fmt.Sprintf("the roots of %s are mounted without a token for it, so a login gets 401: %s", insp.Service, summarizeNames(clients.withoutToken)),
-			Remedy:  "give each of these pods a serviceAccountToken with the audience " + insp.loginHost(),
-		})
-	}
+	out = append(out, insp.mistakenClients(clients)...)
 	err := errors.Join(append(errs, clientsErr, bundleErr)...)
-	if len(out) == 0 && err == nil {
+	if len(out) == 0 && err == nil && insp.statefulSet.Status.ReadyReplicas > 0 {
 		out = append(out, Finding{Status: OK, Message: fmt.Sprintf(
 			"pods can log in with tokens for %s; if one gets 403, bind its service account to a role in Pinnace", insp.loginHost())})
 	}
 	return out, err
 }
 
-// loginClients holds the names of the pods that mount a token for the server, its roots, or the roots but no such token.
-type loginClients struct{ withToken, withRoots, withoutToken []string }
+func (insp *inspection) mistakenClients(clients loginClients) (out []Finding) {
+	audience := "give each of these pods a serviceAccountToken with the audience " + insp.loginHost()
+	for _, mistake := range []struct {
+		pods []string
+		Finding
+	}{
+		{clients.otherAudience, Finding{Status: Problem, Message: "the server's roots are mounted with a token for another audience, so a login gets 401", Remedy: audience}},
+		{clients.withoutToken, Finding{Status: Warning, Message: "the server's roots are mounted without a token, so a login needs other credentials", Remedy: audience}},
+		{clients.otherRoots, Finding{
+			Status: Problem, Message: "pods with a token for the server are pending, and mount another ClusterTrustBundle",
+			Remedy: "the server's is named " + insp.loginHost(),
+		}},
+	} {
+		if len(mistake.pods) > 0 {
+			mistake.Message += ": " + summarizeNames(mistake.pods)
+			out = append(out, mistake.Finding)
+		}
+	}
+	return out
+}
+
+// loginClients holds the names of the pods that mount a token for the server or its roots, and of those that mount only one of the two.
+type loginClients struct {
+	withToken, withRoots                    []string
+	withoutToken, otherAudience, otherRoots []string
+}
+
+// add looks for the wrong half only in the same volume, because every pod has a token for kube-apiserver in another.
+func (c *loginClients) add(pod *corev1.Pod, host string) {
+	var hasToken, hasRoots, hasOtherAudience, hasOtherRoots bool
+	for _, volume := range pod.Spec.Volumes {
+		var audiences, bundles []string
+		for _, source := range ptr.Deref(volume.Projected, corev1.ProjectedVolumeSource{}).Sources {
+			if source.ServiceAccountToken != nil {
+				audiences = append(audiences, source.ServiceAccountToken.Audience)
+			} else if source.ClusterTrustBundle != nil && source.ClusterTrustBundle.Name != nil {
+				bundles = append(bundles, *source.ClusterTrustBundle.Name)
+			}
+		}
+		token, roots := slices.Contains(audiences, host), slices.Contains(bundles, host)
+		hasToken, hasRoots = hasToken || token, hasRoots || roots
+		hasOtherAudience, hasOtherRoots = hasOtherAudience || (roots && len(audiences) > 0), hasOtherRoots || (token && len(bundles) > 0)
+	}
+	name := pod.Namespace + "/" + pod.Name
+	if hasToken {
+		c.withToken = append(c.withToken, name)
+	}
+	if hasRoots {
+		c.withRoots = append(c.withRoots, name)
+	}
+	switch {
+	case hasToken && hasRoots:
+	case hasOtherAudience:
+		c.otherAudience = append(c.otherAudience, name)
+	case hasRoots:
+		c.withoutToken = append(c.withoutToken, name)
+	case hasOtherRoots && pod.Status.Phase == corev1.PodPending:
+		c.otherRoots = append(c.otherRoots, name)
+	}
+}
 
 func (insp *inspection) loginClients(ctx context.Context) (clients loginClients, _ error) {
 	pods := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
 		return insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
 	})
-	host := insp.loginHost()
 	err := pods.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
-		pod := object.(*corev1.Pod)
-		var hasToken, hasRoots bool
-		for _, volume := range pod.Spec.Volumes {
-			for _, source := range ptr.Deref(volume.Projected, corev1.ProjectedVolumeSource{}).Sources {
-				hasToken = hasToken || (source.ServiceAccountToken != nil && source.ServiceAccountToken.Audience == host)
-				hasRoots = hasRoots || (source.ClusterTrustBundle != nil && ptr.Deref(source.ClusterTrustBundle.Name, "") == host)
-			}
-		}
-		name := pod.Namespace + "/" + pod.Name
-		if hasToken {
-			clients.withToken = append(clients.withToken, name)
-		}
-		if hasRoots {
-			clients.withRoots = append(clients.withRoots, name)
-		}
-		if hasRoots && !hasToken {
-			clients.withoutToken = append(clients.withoutToken, name)
-		}
+		clients.add(object.(*corev1.Pod), insp.loginHost())
 		return nil
 	})
 	return clients, err
@@ -96,7 +130,7 @@ func (insp *inspection) loginsOff(clients loginClients) []Finding {
 		Status: OK, Message: "pods cannot log in as their service accounts",
 		Remedy: "to let them, add artifacts/components/pod-logins to your overlay",
 	}
-	if waiting := slices.Concat(clients.withToken, clients.withoutToken); len(waiting) > 0 {
+	if waiting := slices.Concat(clients.withToken, clients.otherAudience, clients.withoutToken); len(waiting) > 0 {
 		finding.Status = Problem
 		finding.Message += ", but these try to: " + summarizeNames(waiting)
 	}

@@ -55,7 +55,7 @@ func findStandaloneRelease(ctx context.Context, insp *inspection) ([]Finding, er
 
 func standaloneReadiness(_ context.Context, insp *inspection) ([]Finding, error) {
 	if insp.statefulSet.Status.ReadyReplicas == 0 {
-		name := fmt.Sprintf("statefulset/%s --namespace %s", insp.Service.Name, insp.Service.Namespace)
+		name := fmt.Sprintf("pod/%s-0 --namespace %s", insp.Service.Name, insp.Service.Namespace)
 		return []Finding{{
 			Status: Problem, Message: fmt.Sprintf("the standalone server %s has no ready pod", insp.Service),
 			Remedy: "read its events and its log", Command: "kubectl describe " + name + "; kubectl logs " + name,

@@ -365,7 +365,9 @@ func TestDoctorExplainsPodLogins(t *testing.T) {
 		`may not create, patch clustertrustbundles/`+loginHost)
 
 	mistaken := r.createPod(t, func(pod *corev1.Pod) { pod.Spec.Volumes[0].Projected.Sources[0].ServiceAccountToken.Audience = "" })
-	r.wantDoctor(t, `warning +pod-logins +.* a login gets 401: default/`+mistaken+` → .* audience `+loginHost)
+	r.wantDoctor(t, `problem +pod-logins +.* a login gets 401: default/`+mistaken+` → .* audience `+loginHost)
+	mistaken = r.createPod(t, func(pod *corev1.Pod) { pod.Spec.Volumes[0].Projected.Sources[1].ClusterTrustBundle.Name = new("pinnace") })
+	r.wantDoctor(t, `problem +pod-logins +.* another ClusterTrustBundle: default/`+mistaken+` → .* named `+loginHost)
 
 	r.apply(t, renderStandalone(t, "--set=standalone.podLogins=false"))
 	if account := r.kubectl(t, "get statefulset/pinnace --namespace=pinnace-standalone --output=jsonpath={..serviceAccountName}"); account != "" {
