@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -50,6 +52,12 @@ type Move struct {
 func (m Move) key(relative string) string { return m.Prefix + "/" + relative }
 
 func (m Move) recordKey() string { return etcdkeys.Binding(m.Prefix, pkiv1alpha1.GroupName) }
+
+// WasMoved reports whether a data directory has the remains of an embedded database that a move has replaced.
+func WasMoved(dataDir string) bool {
+	entries, _ := os.ReadDir(filepath.Join(dataDir, datadir.EtcdDir)) // it may not exist
+	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool { return strings.HasPrefix(entry.Name(), movedPrefix) })
+}
 
 // Check fails if the target has the incomplete data of a move.
 func (m Move) Check(ctx context.Context) error {

@@ -35,7 +35,10 @@ func (c *Config) openDataDir(ctx context.Context) (err error) {
 		return err
 	}
 	if o.Cluster == nil && o.Embedded() && !o.Test.IgnoreLosses {
-		if err := binding.DataDir(o.DataDir).CheckEmbedded(ctx); err != nil {
+		err := binding.DataDir(o.DataDir).CheckEmbedded(ctx)
+		if errors.Is(err, binding.ErrOtherDatabase) && backup.WasMoved(o.DataDir) {
+			return fmt.Errorf("the database of %s was moved to external etcd: set --etcd-servers and --etcd-prefix as for the move", o.DataDir)
+		} else if err != nil {
 			return err
 		}
 	}

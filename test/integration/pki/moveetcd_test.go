@@ -163,7 +163,7 @@ func TestMoveToExternalEtcd(t *testing.T) {
 	s.wantLogins(t, http.StatusUnauthorized, map[string]credential{"ada": ada})
 	require.NoError(t, s.process.Stop(t, syscall.SIGTERM))
 	s.args = embedded
-	s.wantNoStart(t, "--database")
+	s.refuses(t, "was moved to external etcd")
 	s.putBackMoved(t)
 	s.wantNoStart(t, "--database")
 	s.refuses(t, "already has this server's database", etcdFlag(etcd), moveFlag)
