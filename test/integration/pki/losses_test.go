@@ -91,7 +91,7 @@ func TestLostDatabaseRevivesNoCertificate(t *testing.T) {
 	s.kill(t)
 	external := etcdFlag(ts.StartEtcd(t))
 
-	s.wantNoStart(t, "--database", external)
+	s.refuses(t, "add "+moveFlag, external)
 	s.wantNoStart(t, "--database", "--etcd-prefix=/other")
 	putBack := s.moveAway(t, "etcd")
 	s.wantNoStart(t, "--database")
@@ -99,12 +99,12 @@ func TestLostDatabaseRevivesNoCertificate(t *testing.T) {
 
 	t.Log("Keys without a claim, as of an earlier release")
 	putBack = s.moveAway(t, claimFile)
-	s.wantNoStart(t, "--database", external)
+	s.refuses(t, "add "+moveFlag, external)
 	putBack()
 
 	t.Log("Accepting another loss does not help")
 	s.run(t, "accept-loss", "--keys")
-	s.wantNoStart(t, "--database", external)
+	s.refuses(t, "add "+moveFlag, external)
 
 	s.start(t)
 	s.withCredential(admin).wantUnauthorized(t)
