@@ -366,7 +366,9 @@ func TestDoctorExplainsPodLogins(t *testing.T) {
 
 	mistaken := r.createPod(t, func(pod *corev1.Pod) { pod.Spec.Volumes[0].Projected.Sources[0].ServiceAccountToken.Audience = "" })
 	r.wantDoctor(t, `problem +pod-logins +.* a login gets 401: default/`+mistaken+` → .* audience `+loginHost)
-	mistaken = r.createPod(t, func(pod *corev1.Pod) { pod.Spec.Volumes[0].Projected.Sources[1].ClusterTrustBundle.Name = new("pinnace") })
+	mistaken = r.createPod(t, func(pod *corev1.Pod) {
+		pod.Spec.Volumes[0].Projected.Sources[1].ClusterTrustBundle.Name = new("pinnace")
+	})
 	r.wantDoctor(t, `problem +pod-logins +.* another ClusterTrustBundle: default/`+mistaken+` → .* named `+loginHost)
 
 	r.apply(t, renderStandalone(t, "--set=standalone.podLogins=false"))

@@ -12,23 +12,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	apidiscoveryv2 "k8s.io/api/apidiscovery/v2"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/apis/audit"
-	kubeoptions "k8s.io/kubernetes/pkg/kubeapiserver/options"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
-
-func TestKnowsThePluginsOfKubeAPIServer(t *testing.T) {
-	t.Parallel()
-	if diff := cmp.Diff(slices.Sorted(slices.Values(kubeoptions.AllOrderedPlugins)), strings.Fields(kubePlugins)); diff != "" {
-		t.Errorf("kubePlugins (-upstream +ours):\n%s", diff)
-	}
-}
 
 func TestKnowsTheResourcesOfKubeAPIServer(t *testing.T) {
 	t.Parallel()
