@@ -37,6 +37,7 @@ func TestSampleAPIServer(t *testing.T) {
 	server := env.ControlPlane.APIServer
 	server.CertDir = t.TempDir()
 	server.Configure().Set("proxy-client-cert-file", certificate).Set("proxy-client-key-file", key).Set("requestheader-client-ca-file", certificate)
+	server.Configure().Set("requestheader-username-headers", "X-Remote-User").Set("requestheader-group-headers", "X-Remote-Group")
 	c := start(g, env)
 	g.Expect(c.Get(t.Context(), client.ObjectKey{Namespace: "kube-system", Name: "extension-apiserver-authentication-reader"}, &rbacv1.Role{})).To(Succeed())
 
