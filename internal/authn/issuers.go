@@ -19,7 +19,6 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	authenticationcel "k8s.io/apiserver/pkg/authentication/cel"
 	tokenunion "k8s.io/apiserver/pkg/authentication/token/union"
-	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/server/options/authenticationconfig/metrics"
 	"k8s.io/apiserver/plugin/pkg/authenticator/token/oidc"
 	"k8s.io/klog/v2"
@@ -124,20 +123,10 @@ func newGeneration(ctx context.Context, config Config, configuration *apiserver.
 	g := &generation{cancel: cancel}
 	var tokens []authenticator.Token
 	for _, issuer := range configuration.JWT {
-		options := oidc.Options{
-			JWTAuthenticator: issuer,
-			// Accept any algorithm that matches one of the issuer's keys.
-			SupportedSigningAlgs: oidc.AllValidSigningAlgorithms(),
-			APIServerID:          config.ServerID,
-		}
-		if bundle := issuer.Issuer.CertificateAuthority; bundle != "" {
-			if options.CAContentProvider, err = dynamiccertificates.NewStaticCAContent("issuer", []byte(bundle)); err != nil {
-				return nil, err
-			}
-		}
-		token, err := oidc.New(ctx, options)
+		// Accept any algorithm that matches one of the issuer's keys.
+		token, err := OIDC{JWT: issuer, SigningAlgorithms: oidc.AllValidSigningAlgorithms()}.start(ctx, config.ServerID)
 		if err != nil {
-			return nil, fmt.Errorf("issuer %s: %w", issuer.Issuer.URL, err)
+			return nil, err
 		}
 		tokens = append(tokens, token)
 		g.urls = append(g.urls, issuer.Issuer.URL)

@@ -14,15 +14,16 @@ import (
 	"k8s.io/apiserver/plugin/pkg/authenticator/token/oidc"
 )
 
-// OIDC is an issuer that is configured without a file. Unlike one in a file, it has a list of signing algorithms.
+// OIDC is an issuer, with the signing algorithms that are accepted from it.
 type OIDC struct {
 	JWT               apiserver.JWTAuthenticator
 	SigningAlgorithms []string
 }
 
-func newOIDC(ctx context.Context, config Config) (_ authenticator.Token, err error) {
-	issuer := config.OIDC.JWT.Issuer
-	options := oidc.Options{JWTAuthenticator: config.OIDC.JWT, SupportedSigningAlgs: config.OIDC.SigningAlgorithms, APIServerID: config.ServerID}
+// start returns an authenticator that fetches the issuer's keys until ctx is done.
+func (o OIDC) start(ctx context.Context, serverID string) (_ oidc.AuthenticatorTokenWithHealthCheck, err error) {
+	issuer := o.JWT.Issuer
+	options := oidc.Options{JWTAuthenticator: o.JWT, SupportedSigningAlgs: o.SigningAlgorithms, APIServerID: serverID}
 	if issuer.CertificateAuthority != "" {
 		if options.CAContentProvider, err = dynamiccertificates.NewStaticCAContent("issuer", []byte(issuer.CertificateAuthority)); err != nil {
 			return nil, err
@@ -31,6 +32,14 @@ func newOIDC(ctx context.Context, config Config) (_ authenticator.Token, err err
 	tokens, err := oidc.New(ctx, options)
 	if err != nil {
 		return nil, fmt.Errorf("issuer %s: %w", issuer.URL, err)
+	}
+	return tokens, nil
+}
+
+func newOIDC(ctx context.Context, config Config) (authenticator.Token, error) {
+	tokens, err := config.OIDC.start(ctx, config.ServerID)
+	if err != nil {
+		return nil, err
 	}
 	return cache.New(authenticator.WrapAudienceAgnosticToken(config.Audiences, tokens), true, jwtCacheTTL, 0), nil
 }

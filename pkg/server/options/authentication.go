@@ -83,9 +83,6 @@ func (a *Authentication) addFlags(flags *pflag.FlagSet) {
 
 // validate checks the flags and reads the files that they name, so that file errors are reported together with flag errors.
 func (a *Authentication) validate(kubeFiles bool) []error {
-	if a == nil {
-		return nil
-	}
 	errs := a.validateProxy()
 	if slices.Contains(a.APIAudiences, "") {
 		errs = append(errs, errors.New("--api-audiences must not contain an empty audience"))
