@@ -100,13 +100,22 @@ func (s session) serial(name string) string {
 	return certs.Serial(s.verify(name).SerialNumber)
 }
 
-// proxy starts a TLS server that calls handle with a handler that forwards to the session's server, using config's credentials.
-func (s session) proxy(config *rest.Config, handle func(w http.ResponseWriter, r *http.Request, forward http.Handler)) *httptest.Server {
+// forwarder returns a handler that forwards to a server with config's credentials. It uses HTTP/1.1, because the server ends an
+// HTTP/2 connection after an anonymous request, and the handler could not repeat another request that was just sent on it.
+func (s session) forwarder(config *rest.Config) http.Handler {
+	config = rest.CopyConfig(config)
+	config.NextProtos = []string{"http/1.1"}
 	target, err := url.Parse(config.Host)
 	transport, transportErr := rest.TransportFor(config)
 	require.NoError(s.t, errors.Join(err, transportErr))
 	forward := httputil.NewSingleHostReverseProxy(target)
 	forward.Transport = transport
+	return forward
+}
+
+// proxy starts a TLS server that calls handle with a handler that forwards to the session's server, using config's credentials.
+func (s session) proxy(config *rest.Config, handle func(w http.ResponseWriter, r *http.Request, forward http.Handler)) *httptest.Server {
+	forward := s.forwarder(config)
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handle(w, r, forward) }))
 	s.t.Cleanup(server.Close)
 	return server

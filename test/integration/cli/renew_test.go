@@ -10,8 +10,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -21,7 +19,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	certificatesclient "k8s.io/client-go/kubernetes/typed/certificates/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
@@ -41,12 +38,7 @@ func (s session) deleteCSR(name string) {
 
 // failingCRL returns a session whose CRL requests fail with the given HTTP status code. They succeed while that code is zero.
 func (s session) failingCRL(status *atomic.Int32) session {
-	config := s.restConfig()
-	target, err := url.Parse(config.Host)
-	transport, transportErr := rest.TransportFor(config)
-	require.NoError(s.t, errors.Join(err, transportErr))
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.Transport = transport
+	proxy := s.forwarder(s.restConfig())
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if code := status.Load(); code != 0 && strings.HasSuffix(r.URL.Path, "/crl") {
 			http.Error(w, "no CRL", int(code))

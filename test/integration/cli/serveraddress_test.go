@@ -9,8 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -22,12 +20,7 @@ import (
 
 // loadBalancer ends TLS, and forwards the paths below prefix without it. Without certificates it has a self-signed one.
 func (s session) loadBalancer(prefix string, certificates ...tls.Certificate) *httptest.Server {
-	config := rest.AnonymousClientConfig(s.restConfig())
-	target, err := url.Parse(config.Host)
-	noError(s.t, err)
-	forward := httputil.NewSingleHostReverseProxy(target)
-	forward.Transport, err = rest.TransportFor(config)
-	noError(s.t, err)
+	forward := s.forwarder(rest.AnonymousClientConfig(s.restConfig()))
 	server := httptest.NewUnstartedServer(http.StripPrefix(prefix, forward))
 	server.TLS = &tls.Config{Certificates: certificates}
 	server.StartTLS()
