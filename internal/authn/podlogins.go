@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,7 @@ import (
 	authenticationv1client "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	"k8s.io/utils/lru"
 
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
@@ -125,8 +127,11 @@ func (p *podTokens) review(ctx context.Context, token string) (user.Info, error)
 	if err != nil {
 		return nil, fmt.Errorf("only service accounts can log in through the cluster, not %q", name)
 	}
+	extra := map[string][]string{}
+	maps.Copy(extra, response.User.GetExtra())
+	extra[requestctx.PodLoginKey] = []string{"true"}
 	// Derive the groups, because the cluster's other authenticators can assert any, including system:masters.
-	return &user.DefaultInfo{Name: name, UID: response.User.GetUID(), Groups: serviceaccount.MakeGroupNames(namespace), Extra: response.User.GetExtra()}, nil
+	return &user.DefaultInfo{Name: name, UID: response.User.GetUID(), Groups: serviceaccount.MakeGroupNames(namespace), Extra: extra}, nil
 }
 
 func (p *podTokens) endWhenInvalid(watch endableRequest, token string) {

@@ -12,6 +12,9 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/request"
 )
 
+// PodLoginKey is the extra value that marks a service account of the cluster in which a standalone server runs.
+const PodLoginKey = "pinnace.dev/pod-login"
+
 // IsServerUser reports whether u is the user of the loopback token. The name alone proves nothing, because any certificate can
 // have it. No certificate passes this check: its user has a credential ID among the extra values.
 func IsServerUser(u user.Info) bool {

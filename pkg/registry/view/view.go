@@ -125,7 +125,8 @@ func seesEverything(ctx context.Context) bool {
 		"system:serviceaccount:kube-system:storage-version-migrator-controller":
 		// Any certificate can have such a name. With a custom group, its access may not be meant for a controller.
 		isCustom := func(group string) bool { return group != "" && !strings.HasPrefix(group, "system:") }
-		return !slices.ContainsFunc(u.GetGroups(), isCustom)
+		// The cluster around a standalone server does not manage its objects.
+		return !slices.ContainsFunc(u.GetGroups(), isCustom) && u.GetExtra()[requestctx.PodLoginKey] == nil
 	}
 	return false
 }

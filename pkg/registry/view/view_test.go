@@ -20,6 +20,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
+	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -121,6 +122,11 @@ func TestApplyExemptsOnlyTheControlPlane(t *testing.T) {
 		if _, visible, err := v.Apply(as(t, test.name, test.group), &corev1.ConfigMap{}); visible != test.want || err != nil {
 			t.Errorf("%s in %s: got %t, %v, want %t", test.name, test.group, visible, err, test.want)
 		}
+	}
+	// That cluster's controllers do not manage the objects of a standalone server.
+	podLogin := &user.DefaultInfo{Name: "system:serviceaccount:kube-system:namespace-controller", Extra: map[string][]string{requestctx.PodLoginKey: {"true"}}}
+	if _, visible, err := v.Apply(request.WithUser(t.Context(), podLogin), &corev1.ConfigMap{}); visible || err != nil {
+		t.Errorf("a pod login: got %t, %v, want false", visible, err)
 	}
 }
 

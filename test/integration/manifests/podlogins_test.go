@@ -164,6 +164,9 @@ func wantLogin(t *testing.T, config *rest.Config) {
 	if diff := cmp.Diff(want, append([]string{user.Username}, user.Groups...)); diff != "" {
 		t.Errorf("user and groups (-want +got):\n%s", diff)
 	}
+	if len(user.Extra["pinnace.dev/pod-login"]) == 0 {
+		t.Errorf("the extras %v do not mark a pod login", user.Extra)
+	}
 }
 
 func wantUnauthorized(t *testing.T, what string, config *rest.Config) {
