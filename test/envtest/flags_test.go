@@ -82,7 +82,7 @@ func TestEmulatedVersion(t *testing.T) {
 }
 
 func TestAlwaysAllowAndAdmissionConfiguration(t *testing.T) {
-	env, g := newEnvironment(t)
+	env, g := newEnvironment(t, "--server-flag=authorization-mode=AlwaysAllow")
 	file := filepath.Join(t.TempDir(), "admission.yaml")
 	g.Expect(os.WriteFile(file, []byte(`apiVersion: apiserver.config.k8s.io/v1
 kind: AdmissionConfiguration
@@ -90,7 +90,7 @@ plugins:
 - name: PodSecurity
   configuration: {apiVersion: pod-security.admission.config.k8s.io/v1, kind: PodSecurityConfiguration, defaults: {enforce: restricted}}
 `), 0o600)).To(Succeed())
-	env.ControlPlane.APIServer.Configure().Set("authorization-mode", "AlwaysAllow").Set("admission-control-config-file", file)
+	env.ControlPlane.APIServer.Configure().Set("admission-control-config-file", file)
 	start(g, env)
 	ada, err := env.AddUser(envtest.User{Name: "ada"}, nil)
 	g.Expect(err).NotTo(HaveOccurred())

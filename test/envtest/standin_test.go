@@ -119,8 +119,7 @@ func TestUsersAndKinds(t *testing.T) {
 }
 
 func TestWithoutAnonymousAccess(t *testing.T) {
-	env, g := newEnvironment(t)
-	env.ControlPlane.APIServer.Configure().Set("anonymous-auth", "false")
+	env, g := newEnvironment(t, "--server-flag=anonymous-auth=false")
 	start(g, env)
 	anonymous := kubernetes.NewForConfigOrDie(rest.AnonymousClientConfig(env.Config))
 	g.Expect(anonymous.RESTClient().Get().AbsPath("/healthz").Do(t.Context()).Error()).To(MatchError(apierrors.IsUnauthorized, "IsUnauthorized"))

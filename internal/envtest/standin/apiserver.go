@@ -35,6 +35,8 @@ type APIServer struct {
 	kubeconfigLink string
 	// started is true once envtest's health check has passed.
 	started atomic.Bool
+	// userSetsAnonymous is true if the flags after the suite's can have changed anonymous access.
+	userSetsAnonymous bool
 	// detach lets the stand-in for etcd exit.
 	detach context.CancelFunc
 }
@@ -183,8 +185,9 @@ func (s *APIServer) stopsGracefully() bool {
 	return s.options.Audit.LogOptions.Path != "" || s.options.Audit.WebhookOptions.ConfigFile != ""
 }
 
-// answerHealthCheck responds to envtest's poll of /healthz once the server is ready. The real endpoint passes earlier than
-// /readyz, after a failure envtest would sleep before it asks again, and it has no credentials for --anonymous-auth=false.
+// answerHealthCheck delays envtest's poll of /healthz until the server is ready. The real endpoint passes earlier than /readyz, and
+// after a failure envtest would sleep before it asks again. The poll has no credentials, so the suite's flags can make it fail, as
+// with kube-apiserver. Those of the user must not.
 func (s *APIServer) answerHealthCheck(config *genericapiserver.Config, ready <-chan struct{}) {
 	build := config.BuildHandlerChainFunc
 	config.BuildHandlerChainFunc = func(handler http.Handler, config *genericapiserver.Config) http.Handler {
@@ -194,8 +197,10 @@ func (s *APIServer) answerHealthCheck(config *genericapiserver.Config, ready <-c
 				select {
 				case <-ready:
 					s.started.Store(true)
-					_, _ = io.WriteString(w, "ok") // fails only if the client is gone
-					return
+					if s.userSetsAnonymous {
+						_, _ = io.WriteString(w, "ok") // fails only if the client is gone
+						return
+					}
 				case <-config.ShutdownInitiatedNotify():
 				case <-r.Context().Done():
 				}

@@ -84,6 +84,7 @@ func (s *APIServer) Flags() cliflag.NamedFlagSets {
 // translate applies kube-apiserver's flags to the options, and rejects those whose effect Pinnace cannot provide.
 func (s *APIServer) translate() error {
 	o, f := s.options, s.flags
+	s.userSetsAnonymous = s.anonymousAccess() != f.suite.anonymous
 	certKey := &o.SecureServing.ServerCert.CertKey
 	if certificate := filepath.Join(f.certDir, "apiserver.crt"); f.certDir != "" && *certKey == (options.CertKey{}) {
 		if _, err := os.Stat(certificate); err == nil {

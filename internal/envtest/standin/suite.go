@@ -27,6 +27,19 @@ type suiteFlags struct {
 	authorizationFile  string
 	proxyCAFile        string
 	auditSinks         [2]string
+	anonymous          anonymousAccess
+}
+
+// anonymousAccess holds the values that decide whether a client without credentials can read /healthz.
+type anonymousAccess struct {
+	enabled            bool
+	authenticationFile string
+	modes              int
+}
+
+func (s *APIServer) anonymousAccess() anonymousAccess {
+	o := s.options.Authentication
+	return anonymousAccess{enabled: o.Anonymous, authenticationFile: o.ConfigurationFile, modes: len(s.flags.authorizationModes)}
 }
 
 func (s *APIServer) recordSuiteFlags(string) error {
@@ -35,6 +48,7 @@ func (s *APIServer) recordSuiteFlags(string) error {
 		authorizationFile:  s.options.AuthorizationConfigFile,
 		proxyCAFile:        s.options.Authentication.RequestHeader.ClientCAFile,
 		auditSinks:         s.auditSinks(),
+		anonymous:          s.anonymousAccess(),
 	}
 	return nil
 }
