@@ -37,7 +37,7 @@ longest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./
 in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
 # These tests run last, one package at a time. Their requests take much CPU time, or must keep succeeding during a fault,
 # and beside the other tests they can exceed the servers' fixed timeouts.
-alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes|LargeCollection|ProjectionWithinMemoryLimit|SingleFailures)$'
+alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes|LargeCollection|LargestCRDCanBeAppliedAgain|ProjectionWithinMemoryLimit|SingleFailures)$'
 alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset,aggregated})
 
 # go_test runs go test with the arguments after the first, which names its results file.
