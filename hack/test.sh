@@ -114,7 +114,7 @@ test_gate() {
   export PINNACE_TEST_GATE=true
   # shellcheck disable=SC2046 # import paths have no spaces
   go_test gate $(except "${longest[@]}" ./... -- "${whole_in_quick[@]}") "$@" -skip="$alone"
-  go_test alone ./test/integration/apimachinery "$@" -run="$alone"
+  go_test alone ./test/integration/{lifecycle,apimachinery} "$@" -run="$alone"
   test_bench "$@"
 }
 
