@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Checks that each alert fires at its threshold and no earlier: promtool test rules artifacts/monitoring/rules_test.yaml
-rule_files: [rules.yaml]
+rule_files: [../charts/pinnace/monitoring/rules.yaml]
 evaluation_interval: 30s
 
 tests:

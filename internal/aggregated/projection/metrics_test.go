@@ -36,7 +36,7 @@ func TestProblemCounts(t *testing.T) {
 }
 
 func TestAlertUsesTheGauge(t *testing.T) {
-	rules, err := os.ReadFile("../../../artifacts/monitoring/rules.yaml")
+	rules, err := os.ReadFile("../../../artifacts/charts/pinnace/monitoring/rules.yaml")
 	require.NoError(t, err)
 	query := regexp.MustCompile(`PinnaceDaemonSetNotProjected\s+expr: max by \(job, (\w+), exported_namespace, (\w+)\) \(max_over_time\((\w+)`)
 	names := query.FindStringSubmatch(string(rules))

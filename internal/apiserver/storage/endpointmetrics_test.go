@@ -45,7 +45,7 @@ func TestEndpointMetricMatchesAlert(t *testing.T) {
 	if got := scrape(); len(got) > 0 {
 		t.Errorf("with embedded etcd, got %v", got)
 	}
-	rules, err := os.ReadFile("../../../artifacts/monitoring/rules.yaml")
+	rules, err := os.ReadFile("../../../artifacts/charts/pinnace/monitoring/rules.yaml")
 	require.NoError(t, err)
 	if want := "by (job, server) (" + name + "{"; !strings.Contains(string(rules), want) {
 		t.Errorf("no alert contains %q", want)

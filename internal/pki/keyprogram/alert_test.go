@@ -15,7 +15,7 @@ import (
 )
 
 func TestAlertSelectsAnExportedSeries(t *testing.T) {
-	rules, err := os.ReadFile("../../../artifacts/monitoring/rules.yaml")
+	rules, err := os.ReadFile("../../../artifacts/charts/pinnace/monitoring/rules.yaml")
 	require.NoError(t, err)
 	query := regexp.MustCompile(`alert: PinnaceKeyUnavailable\n.*by \(job, instance, (\w+)\) \((\w+)\{`).FindStringSubmatch(string(rules))
 	if query == nil {

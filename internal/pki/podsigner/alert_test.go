@@ -32,7 +32,7 @@ func TestListErrorsAreCounted(t *testing.T) {
 }
 
 func TestAlertSelectsAnExportedSeries(t *testing.T) {
-	rules, err := os.ReadFile("../../../artifacts/monitoring/rules.yaml")
+	rules, err := os.ReadFile("../../../artifacts/charts/pinnace/monitoring/rules.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
 
-var monitoring = filepath.Join("..", "..", "..", "artifacts", "monitoring")
+var monitoring = filepath.Join("..", "..", "..", "artifacts", "charts", "pinnace", "monitoring")
 
 // TestMonitoring checks the dashboard and alerts against the metrics of a server with issued, failed and pending CSRs. A renamed
 // metric or label would silently break a panel or an alert.

@@ -27,7 +27,7 @@ func TestAlertsLetTheServerCountWaitingPods(t *testing.T) {
 func TestChartInstallsAlertsAndDashboard(t *testing.T) {
 	t.Parallel()
 	read := func(name string) []byte {
-		content, err := os.ReadFile(artifacts + "/monitoring/" + name)
+		content, err := os.ReadFile(artifacts + "/charts/pinnace/monitoring/" + name)
 		require.NoError(t, err)
 		return content
 	}

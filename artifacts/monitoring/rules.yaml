@@ -1,1 +1,0 @@
-../charts/pinnace/monitoring/rules.yaml
