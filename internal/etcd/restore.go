@@ -17,6 +17,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // Restore atomically creates the data directory of an embedded etcd from a file written by [Embedded.Snapshot] or `etcdctl
@@ -103,7 +104,7 @@ const earliestPlausibleYear = 2020
 
 func nextRevision(logger klog.Logger, current int64, now time.Time) (int64, error) {
 	if now.Year() < earliestPlausibleYear {
-		return 0, fmt.Errorf("the system clock reads %s: set it first, because the new revision is derived from the time", now.UTC().Format(time.RFC3339))
+		return 0, fmt.Errorf("the system clock reads %s: set it first, because the new revision is derived from the time", printable.Time(now))
 	}
 	if now.UnixMicro() > current {
 		return now.UnixMicro(), nil

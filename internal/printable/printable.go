@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package printable escapes text, so that another user's text cannot control a terminal, forge a line of a log or add to a command.
+// Package printable formats values for people. It escapes text, so that another user's text cannot control a terminal, forge a
+// line of a log or add to a command.
 package printable
 
 import (
@@ -9,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf16"
 )
 
@@ -52,3 +54,6 @@ func ShellWord(text string) string {
 	}
 	return ShellQuote(text)
 }
+
+// Time formats t as Kubernetes does, in UTC, so that a message can be compared with objects and logs.
+func Time(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -20,6 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -80,11 +81,11 @@ func listACME(ctx context.Context, c *clientCommand, _ []string) error {
 		if credential.Status.Account != "" {
 			open = "used"
 		} else if time.Now().Before(spec.ExpirationTime.Time) {
-			open = "until " + formatTime(spec.ExpirationTime.Time)
+			open = "until " + printable.Time(spec.ExpirationTime.Time)
 		}
 		addRow := func(account, contact string, state pkiv1alpha1.GrantStatus) {
 			rows = append(rows, tableRow(credential.Name, joinNames(spec.Names), spec.SignerName,
-				credential.Status.Creator.Username, formatTime(credential.CreationTimestamp.Time), open, account, contact, grantstate.DescribeState(state)))
+				credential.Status.Creator.Username, printable.Time(credential.CreationTimestamp.Time), open, account, contact, grantstate.DescribeState(state)))
 		}
 		if len(byCredential[credential.UID]) == 0 {
 			addRow("", "", credential.Status.Grant)
@@ -171,7 +172,7 @@ func withdrawACME(ctx context.Context, c *clientCommand, pki pkiclient.Interface
 	credential, err := pki.ACMECredentials().Get(ctx, account.Spec.CredentialName, metav1.GetOptions{})
 	if err == nil && credential.Spec.Reusable && time.Now().Before(credential.Spec.ExpirationTime.Time) {
 		c.report("Warning: credential %s can create another account until %s, unless you withdraw it too",
-			credential.Name, formatTime(credential.Spec.ExpirationTime.Time))
+			credential.Name, printable.Time(credential.Spec.ExpirationTime.Time))
 	}
 	return "account " + name, nil
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -124,7 +125,7 @@ func (f *acmeCreateFlags) run(ctx context.Context, c *clientCommand, names []str
 	if c.json {
 		return printJSON(c.OutOrStdout(), settings)
 	}
-	c.report("Created credential %s for signer %s. Use it before %s:", settings.KeyID, f.spec.SignerName, formatTime(f.spec.ExpirationTime.Time))
+	c.report("Created credential %s for signer %s. Use it before %s:", settings.KeyID, f.spec.SignerName, printable.Time(f.spec.ExpirationTime.Time))
 	settings.issuer = f.issuer
 	return settings.print(c, f.client)
 }

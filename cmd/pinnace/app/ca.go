@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -58,7 +59,7 @@ UNTIL is when a key leaves that phase.`,
 		for _, authority := range list.Items {
 			signers := strings.Join(authority.Status.SignerNames, ",")
 			for _, key := range authority.Status.Keys {
-				rows = append(rows, tableRow(authority.Name, key.ID, string(key.Phase), nextPhaseTime(key), formatTime(key.NotAfter.Time), signers))
+				rows = append(rows, tableRow(authority.Name, key.ID, string(key.Phase), nextPhaseTime(key), printable.Time(key.NotAfter.Time), signers))
 			}
 			if len(authority.Status.Keys) == 0 {
 				rows = append(rows, tableRow(authority.Name, "", "", "", "", signers))
@@ -78,5 +79,5 @@ func nextPhaseTime(key pkiv1alpha1.AuthorityKey) string {
 	if key.NextPhaseTime == nil {
 		return ""
 	}
-	return formatTime(key.NextPhaseTime.Time)
+	return printable.Time(key.NextPhaseTime.Time)
 }

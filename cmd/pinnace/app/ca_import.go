@@ -21,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -108,7 +109,7 @@ While the key is pending, running the command again changes that wait.`,
 		printSchedule(c, authority)
 		if slices.Contains(caclient.KeyIDs(authority, pkiv1alpha1.KeyPending), certs.KeyID(chain[0])) {
 			if time.Now().Before(chain[0].NotBefore) {
-				c.report("Warning: the certificate is not valid before %s", formatTime(chain[0].NotBefore))
+				c.report("Warning: the certificate is not valid before %s", printable.Time(chain[0].NotBefore))
 			} else {
 				c.printLine("To switch now, repeat the command with --publish-for=0s")
 			}

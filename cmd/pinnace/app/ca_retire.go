@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 func newCARetire(o Options) *cobra.Command {
@@ -125,7 +126,7 @@ func describeCutOff(cutOff caclient.CutOff) (summary string, lines []string) {
 	if cutOff.PodsUntil.IsZero() {
 		return summary, cutOff.Machines
 	}
-	pods := []string{"pods: their certificates from the previous key may be valid until " + formatTime(cutOff.PodsUntil)}
+	pods := []string{"pods: their certificates from the previous key may be valid until " + printable.Time(cutOff.PodsUntil)}
 	if len(cutOff.Machines) == 0 {
 		return "pods", pods
 	}

@@ -184,7 +184,7 @@ func (f *listFlags) printRecordsTable(c *clientCommand, each eachRecord, now tim
 		}
 		var expires string // unknown if only a serial number was revoked
 		if !spec.NotAfter.IsZero() {
-			expires = formatTime(spec.NotAfter.Time)
+			expires = printable.Time(spec.NotAfter.Time)
 		}
 		cells := []string{
 			spec.SerialNumber, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, spec.Requester, expires,

@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // reloadTimeout limits how long the reload command may run, so that a hung command cannot block later renewals.
@@ -231,9 +232,9 @@ func printRenewal(c *clientCommand, result enrollment.Result) error {
 		}
 	}
 	if result.Issued {
-		c.printLine("Renewed %s: certificate %s, valid until %s", result.CertificateFile, result.SerialNumber, formatTime(result.NotAfter))
+		c.printLine("Renewed %s: certificate %s, valid until %s", result.CertificateFile, result.SerialNumber, printable.Time(result.NotAfter))
 	} else {
-		c.printLine("%s is due for renewal at %s", result.CertificateFile, formatTime(result.RenewAfter))
+		c.printLine("%s is due for renewal at %s", result.CertificateFile, printable.Time(result.RenewAfter))
 	}
 	return nil
 }

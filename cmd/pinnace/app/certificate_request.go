@@ -13,6 +13,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 type requestFlags struct {
@@ -129,7 +130,7 @@ func printCertificate(c *clientCommand, result enrollment.Result) {
 	if !result.Issued {
 		action = "Already enrolled with"
 	}
-	c.printLine("%s certificate %s, valid until %s", action, result.SerialNumber, formatTime(result.NotAfter))
+	c.printLine("%s certificate %s, valid until %s", action, result.SerialNumber, printable.Time(result.NotAfter))
 }
 
 func printSelfRenewal(c *clientCommand, result enrollment.Result, command string) {

@@ -19,6 +19,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -182,7 +183,7 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 // warnAboutCluster says who in a cluster does not notice the revocation.
 func warnAboutCluster(ctx context.Context, c *clientCommand, pki pkiclient.Interface, spec pkiv1alpha1.CertificateRevocationSpec) {
 	if pod := caclient.AsPodCertificate(ctx, pki, spec.Certificate); pod != nil {
-		c.report("Warning: a pod certificate names no CRL, so peers do not check for its revocation, and accept it until %s.", formatTime(pod.NotAfter))
+		c.report("Warning: a pod certificate names no CRL, so peers do not check for its revocation, and accept it until %s.", printable.Time(pod.NotAfter))
 		c.report("Delete the pod, which keeps using the certificate. To find it, run: kubectl get pods --namespace=%s --field-selector=spec.serviceAccountName=%s",
 			pod.Namespace, pod.ServiceAccount)
 		return

@@ -18,6 +18,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -52,7 +53,7 @@ func (f *revokeFlags) revokeHost(
 	c.report("%s has %s:", name, counted(len(records), "certificate"))
 	for _, record := range records {
 		spec := record.Spec
-		c.report("  %s  %s  until %s  %s", spec.SerialNumber, spec.SignerName, formatTime(spec.NotAfter.Time),
+		c.report("  %s  %s  until %s  %s", spec.SerialNumber, spec.SignerName, printable.Time(spec.NotAfter.Time),
 			strings.Join(spec.SubjectAltNames, ", "))
 	}
 	if client.InCluster {

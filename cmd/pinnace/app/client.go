@@ -158,8 +158,6 @@ func printJSON[T any](out io.Writer, value T) error {
 	return err
 }
 
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
-
 func newCommandGroup(name, short string, commands ...*cobra.Command) *cobra.Command {
 	group := &cobra.Command{
 		Use:                        name,

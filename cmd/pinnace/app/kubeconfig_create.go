@@ -25,6 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 func newKubeconfigCreate(o Options) *cobra.Command {
@@ -66,7 +67,7 @@ In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
 			return err
 		}
 		return user.Run(ctx, client, func(config *clientcmdapi.Config, certificate *x509.Certificate) error {
-			c.report("Issued certificate %s, valid until %s", certs.Serial(certificate.SerialNumber), formatTime(certificate.NotAfter))
+			c.report("Issued certificate %s, valid until %s", certs.Serial(certificate.SerialNumber), printable.Time(certificate.NotAfter))
 			return printKubeconfig(c, config)
 		})
 	})

@@ -18,6 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -83,7 +84,7 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 		token.ManagedFields = nil
 		result.Items = append(result.Items, listedToken{token, state})
 		rows = append(rows, tableRow(token.Name, spec.Subject, joinNames(spec.SubjectAltNames), spec.SignerName, token.Status.Creator.Username,
-			formatTime(spec.ExpirationTime.Time), state, token.Status.SerialNumber))
+			printable.Time(spec.ExpirationTime.Time), state, token.Status.SerialNumber))
 	}
 	for _, token := range result.BootstrapTokens {
 		expires, state := "never", "Reusable"
@@ -91,7 +92,7 @@ func listTokens(ctx context.Context, c *clientCommand, _ []string) error {
 			state = grantstate.DescribeState(token.Grant)
 		}
 		if !token.Expires.IsZero() {
-			expires = formatTime(token.Expires)
+			expires = printable.Time(token.Expires)
 			if time.Now().After(token.Expires) {
 				state = "Expired"
 			}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/enrollment"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // bootstrapFlags are the flags with which "token create" creates a Kubernetes bootstrap token.
@@ -102,7 +103,7 @@ func (f *bootstrapFlags) create(ctx context.Context, c *clientCommand, ttl time.
 	if c.json {
 		return printJSON(c.OutOrStdout(), result)
 	}
-	c.report("Created bootstrap token %s, valid until %s", result.ID, formatTime(result.Expires))
+	c.report("Created bootstrap token %s, valid until %s", result.ID, printable.Time(result.Expires))
 	_, err = fmt.Fprint(c.OutOrStdout(), output)
 	return err
 }

@@ -100,7 +100,7 @@ func (f *tokenFlags) run(ctx context.Context, c *clientCommand, _ []string) erro
 	if c.json {
 		return printJSON(c.OutOrStdout(), token)
 	}
-	c.report("Created token %s for signer %s. Run this once on the machine, before %s:", token.Name, token.SignerName, formatTime(token.ExpirationTime))
+	c.report("Created token %s for signer %s. Run this once on the machine, before %s:", token.Name, token.SignerName, printable.Time(token.ExpirationTime))
 	_, err = fmt.Fprintln(c.OutOrStdout(), token.Command)
 	return err
 }

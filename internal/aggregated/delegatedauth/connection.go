@@ -16,6 +16,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/hostapi"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 const (
@@ -70,7 +71,7 @@ func (c *ConnectionCheck) Run(ctx context.Context) {
 	lastPing.Store(new(error))
 	// The timer fails the check on time, also while a ping is in flight.
 	silence := time.AfterFunc(c.maxSilence, func() {
-		err := fmt.Errorf("kube-apiserver has not responded since %s", time.Now().Add(-c.maxSilence).UTC().Format(time.RFC3339))
+		err := fmt.Errorf("kube-apiserver has not responded since %s", printable.Time(time.Now().Add(-c.maxSilence)))
 		klog.FromContext(ctx).Error(cmp.Or(*lastPing.Load(), err), "Cannot reach kube-apiserver, so the server is not ready")
 		c.failure.Store(&err)
 	})

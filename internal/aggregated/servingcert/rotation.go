@@ -15,6 +15,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 const (
@@ -130,7 +131,7 @@ func (t *transition) rotate() (err error) {
 	case ca == nil:
 		t.CA, err = t.newCA(CAMade)
 	case t.Now.Before(ca.NotBefore):
-		err = fmt.Errorf("the CA is not valid before %s, but the current time is %s: check the system clock", formatTime(ca.NotBefore), formatTime(t.Now))
+		err = fmt.Errorf("the CA is not valid before %s, but the current time is %s: check the system clock", printable.Time(ca.NotBefore), printable.Time(t.Now))
 	case t.expired(ca):
 		t.record(CAExpired)
 		if t.NextCA.Certificate != nil {
@@ -145,8 +146,6 @@ func (t *transition) rotate() (err error) {
 	}
 	return err
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 func (t *transition) newCA(change Change) (servercerts.KeyPair, error) {
 	t.record(change)

@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // RevokedError means that a certificate is revoked.
@@ -27,7 +28,7 @@ type RevokedError struct {
 }
 
 func (e *RevokedError) Error() string {
-	return fmt.Sprintf("certificate %s was revoked at %s", e.Serial, e.Time.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("certificate %s was revoked at %s", e.Serial, printable.Time(e.Time))
 }
 
 // ErrRevocationUnknown means that the server has no revocation data for a certificate, such as one from an external signer. A failed

@@ -23,6 +23,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
+
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // dialTimeout limits direct connections to Pinnace. It is short because the Service is usually unreachable from outside the cluster.
@@ -128,7 +130,7 @@ func (insp *inspection) verifyChain(chain []*x509.Certificate, from string, serv
 		case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 			return Finding{
 				Status:  Problem,
-				Message: fmt.Sprintf("the serving certificate %s is valid from %s to %s only", from, formatTime(invalid.Cert.NotBefore), formatTime(invalid.Cert.NotAfter)),
+				Message: fmt.Sprintf("the serving certificate %s is valid from %s to %s only", from, printable.Time(invalid.Cert.NotBefore), printable.Time(invalid.Cert.NotAfter)),
 				Remedy:  "check that Pinnace is running and that its clock is correct; it renews the certificate that it generates",
 			}
 		default:
@@ -161,8 +163,6 @@ func (insp *inspection) checkExpiry(verified []*x509.Certificate, now time.Time)
 	}
 	return out
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // servingChain returns Pinnace's serving certificate chain and where it was found. For an ExternalName Service it prefers the
 // chain from a TLS handshake. For other Services it prefers the chain in the Secret, because a cluster IP is reachable only from

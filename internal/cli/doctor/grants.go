@@ -7,12 +7,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -63,7 +63,7 @@ func grantFindings(report grantstate.Report) (out []Finding) {
 		}
 		if !group.RefusedAt.IsZero() { // the cause may be gone
 			finding.Status = Warning
-			finding.Message += ", last refused at " + group.RefusedAt.UTC().Format(time.RFC3339)
+			finding.Message += ", last refused at " + printable.Time(group.RefusedAt)
 		}
 		if group.Reason != "Expired" { // the server deletes those
 			out = append(out, finding)

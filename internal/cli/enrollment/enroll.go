@@ -30,6 +30,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -142,7 +143,7 @@ func (o Options) refuseUsed(s tokenSession, key crypto.PublicKey) error {
 		return nil
 	}
 	return fmt.Errorf("token %s was already used at %s, for certificate %s\nif that was not you, have the certificate revoked; get a new token with \"%s token create\"",
-		s.token.Name, status.UseTime.UTC().Format(time.RFC3339), status.SerialNumber, o.Program)
+		s.token.Name, printable.Time(status.UseTime.Time), status.SerialNumber, o.Program)
 }
 
 // Enroll is like Run, but uses a token, which determines the signer, the names, the usages and the lifetime.

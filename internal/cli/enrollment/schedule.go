@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
+
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // schedule is what one pass leaves for the decisions of the next.
@@ -42,7 +44,7 @@ func (r *renewer) isDue(state renewalState, roots []*x509.Certificate) bool {
 		return false
 	case isFromTheFuture(chain[0]):
 		r.Report("Renewing %s, because it is not valid before %s; a clock is or was wrong",
-			r.path(), chain[0].NotBefore.UTC().Format(time.RFC3339))
+			r.path(), printable.Time(chain[0].NotBefore))
 		return true
 	case r.isDueByTime(chain[0]):
 		return true
@@ -52,7 +54,7 @@ func (r *renewer) isDue(state renewalState, roots []*x509.Certificate) bool {
 	case retiring && r.schedule.moveAt.IsZero() && r.schedule.moveWithin > 0:
 		// All machines see the new key within one check interval.
 		r.schedule.moveAt = now.Add(between(0, r.schedule.moveWithin)).Round(0)
-		r.Report("Renewing %s at %s, because its CA has a new key", r.path(), r.schedule.moveAt.UTC().Format(time.RFC3339))
+		r.Report("Renewing %s at %s, because its CA has a new key", r.path(), printable.Time(r.schedule.moveAt))
 	case retiring && !now.Before(r.schedule.moveAt):
 		// Do not wait until the key is retired, because its certificates can then no longer renew themselves.
 		r.Report("Renewing %s, because its CA has a new key", r.path())
@@ -122,6 +124,6 @@ func (r *renewer) warnAboutLogin(state renewalState, result Result) {
 	// Add a margin, because a daily job may run up to a day after the certificate is due for renewal.
 	if margin := min(24*time.Hour, result.NotAfter.Sub(result.RenewAfter)/2); expiry.Before(result.RenewAfter.Add(margin)) {
 		r.warnOnce("your login expires at %s, too early for the renewal that is due at %s: replace the credentials in your kubeconfig before then",
-			expiry.UTC().Format(time.RFC3339), result.RenewAfter.UTC().Format(time.RFC3339))
+			printable.Time(expiry), printable.Time(result.RenewAfter))
 	}
 }

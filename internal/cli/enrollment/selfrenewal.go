@@ -20,6 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
 	"github.com/pinnace-io/pinnace/internal/cli/certfiles"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -46,7 +47,7 @@ func (o Options) connectAsHolder(
 	case apierrors.IsUnauthorized(err) && time.Now().After(certificate.NotAfter) &&
 		(reason == "" || strings.Contains(reason, "expired")):
 		return nil, nil, fmt.Errorf("certificate %s expired at %s, so %w",
-			serial, certificate.NotAfter.UTC().Format(time.RFC3339), errEnded)
+			serial, printable.Time(certificate.NotAfter), errEnded)
 	case reason != "":
 		return nil, nil, fmt.Errorf("%s rejected certificate %s: %w", config.Host, serial, err)
 	case apierrors.IsUnauthorized(err):

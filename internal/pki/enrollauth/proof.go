@@ -22,6 +22,8 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/jwt"
+
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // ProofPrefix starts the bearer token of a certificate that renews itself. A JWT follows, which is signed with the certificate's key.
@@ -162,7 +164,7 @@ func VerifyProof(bearer string, r *http.Request, trusted func(*x509.Certificate)
 func (p Proof) CheckTime(now time.Time) error {
 	if now.Sub(p.issuedAt).Abs() > maxClockSkew {
 		return fmt.Errorf("the request was signed at %s, but the server's time is %s; check the machine's clock",
-			p.issuedAt.UTC().Format(time.RFC3339), now.UTC().Format(time.RFC3339))
+			printable.Time(p.issuedAt), printable.Time(now))
 	}
 	return nil
 }

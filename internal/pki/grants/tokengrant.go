@@ -25,6 +25,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -84,7 +85,7 @@ func (s *Service) certificateOf(ctx context.Context, token *pkiv1alpha1.Enrollme
 }
 
 func errUsed(token *pkiv1alpha1.EnrollmentToken) error {
-	return unauthorized("the enrollment token was already used at %s, for certificate %s", formatTime(token.Status.UseTime.Time), token.Status.SerialNumber)
+	return unauthorized("the enrollment token was already used at %s, for certificate %s", printable.Time(token.Status.UseTime.Time), token.Status.SerialNumber)
 }
 
 func (g *tokenGrant) LimitLifetime(_ context.Context, requested *int32) *int32 {

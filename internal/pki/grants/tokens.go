@@ -29,6 +29,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/enrollauth"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
@@ -116,7 +117,7 @@ func (s *Service) checkNewToken(ctx context.Context, token *pkiv1alpha1.Enrollme
 	}
 	var errs field.ErrorList
 	if now := s.Clock.Now(); !spec.ExpirationTime.After(now) || spec.ExpirationTime.Sub(now) > maxTokenLifetime {
-		errs = append(errs, field.Invalid(path.Child("expirationTime"), formatTime(spec.ExpirationTime.Time), "must be within 30 days after the server's time, "+formatTime(now)))
+		errs = append(errs, field.Invalid(path.Child("expirationTime"), printable.Time(spec.ExpirationTime.Time), "must be within 30 days after the server's time, "+printable.Time(now)))
 	}
 	if s.FindSigner(spec.SignerName) == nil {
 		errs = append(errs, field.Invalid(path.Child("signerName"), spec.SignerName, "this server does not run that signer"))
@@ -157,7 +158,7 @@ func (s *Service) warnIfNameIsInUse(ctx context.Context, creator user.Info, spec
 	warning.AddWarning(ctx, "", fmt.Sprintf(
 		"%s already has certificate %s from signer %s, valid until %s; using the token does not revoke it",
 		cmp.Or(strings.Join(latest.SubjectAltNames[:min(len(latest.SubjectAltNames), 3)], ", "), latest.Subject),
-		latest.SerialNumber, latest.SignerName, formatTime(latest.NotAfter.Time)))
+		latest.SerialNumber, latest.SignerName, printable.Time(latest.NotAfter.Time)))
 }
 
 // getToken returns errUnknownToken both for a missing token and for a wrong secret.
@@ -222,5 +223,3 @@ func deleteExpired(ctx context.Context, tokens tokenStore, now time.Time) error 
 	}
 	return nil
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

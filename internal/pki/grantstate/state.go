@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -101,7 +102,7 @@ func (v View) withdrawal(g Grant, a *approval) (_ cause, ended bool) {
 	predatesReplacement, certain := v.predatesReplacement(g, a)
 	switch {
 	case !g.Expiry.IsZero() && v.Clock.Now().After(g.Expiry.Add(g.GracePeriod)):
-		return cause{Expired, "expired at " + rollback.Timestamp(g.Expiry)}, true
+		return cause{Expired, "expired at " + printable.Time(g.Expiry)}, true
 	case g.Revocation != "":
 		return cause{Revoked, g.Revocation}, true
 	case g.SignerKeyReplaced:
@@ -151,7 +152,7 @@ func (v View) suspensions(g Grant, a *approval) (causes []cause) {
 // DescribeHold explains a hold and how to end it.
 func DescribeHold(restore rollback.Restore) string {
 	return fmt.Sprintf("self-renewal is on hold, because the server was restored at %s and may have lost revocations; its administrator must %s",
-		rollback.Timestamp(restore.Time), rollback.Remedy)
+		printable.Time(restore.Time), rollback.Remedy)
 }
 
 // DescribeMissingSigner explains that a signer is not configured.

@@ -27,6 +27,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -217,7 +218,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 	// A compromised key and later renewals can be revoked even after the certificate has expired or its CA was removed.
 	reachesOthers := reason == pkiv1alpha1.ReasonKeyCompromise || renewal != nil || searchErr != nil
 	if now.After(t.status.NotAfter.Time) && !reachesOthers {
-		return invalid("the certificate already expired at %s", certificate.NotAfter.UTC().Format(time.RFC3339))
+		return invalid("the certificate already expired at %s", printable.Time(certificate.NotAfter))
 	}
 	if t.status.Authority == "" {
 		issuer := c.clientIssuer(chain)

@@ -24,6 +24,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 const (
@@ -205,9 +206,9 @@ func (s *store) loadCA() (pair, error) {
 	cert, now := found.Certificate, s.env.now()
 	switch {
 	case now.Before(cert.NotBefore):
-		return pair{}, fmt.Errorf("%s is not valid before %s, but the current time is %s: check the system clock", found.certFile, formatTime(cert.NotBefore), formatTime(now))
+		return pair{}, fmt.Errorf("%s is not valid before %s, but the current time is %s: check the system clock", found.certFile, printable.Time(cert.NotBefore), printable.Time(now))
 	case !now.Before(cert.NotAfter):
-		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, formatTime(cert.NotAfter), invalidCAHint)
+		return pair{}, fmt.Errorf("%s expired at %s: %s", found.certFile, printable.Time(cert.NotAfter), invalidCAHint)
 	}
 	return found, nil
 }
@@ -298,8 +299,6 @@ func (s *store) issue(found pair, certify certifier) (_ pair, err error) {
 	}
 	return found, nil
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // evidenceOfUse returns a file that may depend on the CA's key, or "". The certificates of a lost key do not.
 func (s *store) evidenceOfUse(key crypto.Signer) string {

@@ -18,6 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // maxChainBytes limits the size of an issued chain to what crypto/tls accepts from a peer. A larger chain would be unusable.
@@ -139,16 +140,14 @@ func (a *authority) checkValidity(now time.Time) error {
 	for _, certificate := range a.Chain {
 		switch {
 		case now.Before(certificate.NotBefore):
-			return fmt.Errorf("CA %q cannot sign: certificate %s is not valid before %s", a.name, subjectOf(certificate), formatTime(certificate.NotBefore))
+			return fmt.Errorf("CA %q cannot sign: certificate %s is not valid before %s", a.name, subjectOf(certificate), printable.Time(certificate.NotBefore))
 		case !now.Before(certificate.NotAfter):
 			return fmt.Errorf("CA %q cannot sign: certificate %s expired at %s; renew it",
-				a.name, subjectOf(certificate), formatTime(certificate.NotAfter))
+				a.name, subjectOf(certificate), printable.Time(certificate.NotAfter))
 		}
 	}
 	return nil
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // logExpiry logs a message if the CA cannot sign, or if a certificate in its chain is in the last tenth of its lifetime.
 func (a *authority) logExpiry(ctx context.Context, now time.Time) {

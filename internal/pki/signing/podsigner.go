@@ -23,6 +23,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 const (
@@ -252,7 +253,7 @@ func (s *PodSigner) setValidity(template *x509.Certificate, maxSeconds *int32, n
 	template.NotBefore = now.Add(-podBackdate).Truncate(time.Second)
 	remaining := s.authority.NotAfter().Sub(template.NotBefore)
 	if remaining < minPodLifetime {
-		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, formatTime(s.authority.NotAfter()))
+		return fmt.Errorf("CA %q cannot sign for %s: its chain expires at %s; renew it", s.authority.name, minPodLifetime, printable.Time(s.authority.NotAfter()))
 	}
 	lifetime := min(s.config.MaxDuration.Truncate(time.Second), remaining)
 	if maxSeconds != nil {

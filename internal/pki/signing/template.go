@@ -13,6 +13,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 const (
@@ -127,7 +128,7 @@ func (s *Signer) setValidity(template *x509.Certificate, seconds *int32, now tim
 		template.NotAfter = expiry
 		if minimum := s.config.MinDuration.Duration; !signers.IsKubernetes(s.config.SignerName) && expiry.Sub(now) < minimum {
 			return fmt.Errorf("CA %q cannot sign for %s, the minDuration of signer %q: its chain expires at %s; renew it",
-				s.authority.name, minimum, s.config.SignerName, formatTime(expiry))
+				s.authority.name, minimum, s.config.SignerName, printable.Time(expiry))
 		}
 	}
 	return nil

@@ -18,6 +18,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
@@ -66,7 +67,7 @@ func Open(ctx context.Context, system clock.PassiveClock, kv clientv3.KV, key st
 	c.save(ctx)
 	if system.Since(c.Now()) > tolerance {
 		klog.FromContext(ctx).Info("The system clock is ahead of the last run; what has expired since then is deleted up to a week later",
-			"lastRun", c.Now().UTC().Format(time.RFC3339))
+			"lastRun", printable.Time(c.Now()))
 	}
 	return c, nil
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/keyprogram"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -175,7 +176,7 @@ func (i Intermediates) importChain(ctx context.Context, name string, query url.V
 // warnAboutConsequences says what else the import of a key has changed.
 func (i Intermediates) warnAboutConsequences(ctx context.Context, before Authority, key keyring.Key) {
 	if previous, known := before.Ring.Key(key.ID()); known && key.NotAfter().Before(previous.NotAfter()) {
-		warning.AddWarning(ctx, "", fmt.Sprintf("this certificate shortens the CA from %s to %s", formatTime(previous.NotAfter()), formatTime(key.NotAfter())))
+		warning.AddWarning(ctx, "", fmt.Sprintf("this certificate shortens the CA from %s to %s", printable.Time(previous.NotAfter()), printable.Time(key.NotAfter())))
 	}
 	isSameRoot := func(root *x509.Certificate) bool { return certs.KeyID(root) == certs.KeyID(key.Root()) }
 	if slices.ContainsFunc(before.Ring.Roots(), isSameRoot) {

@@ -21,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // CSROptions selects the key and the subject of a CSR. The zero value repeats the last CSR, or else uses the defaults.
@@ -154,7 +155,7 @@ func (a Authority) Imported(certificates []*x509.Certificate, publishFor *time.D
 		planned := key
 		planned.PublishedAt = cmp.Or(key.PublishedAt, now)
 		if !key.NotAfter().After(rotation{Authority: a}.switchTime(planned)) {
-			err = fmt.Errorf("the certificate expires at %s, before it would start to sign; set a shorter --publish-for", formatTime(key.NotAfter()))
+			err = fmt.Errorf("the certificate expires at %s, before it would start to sign; set a shorter --publish-for", printable.Time(key.NotAfter()))
 		}
 		if pending, staged := next.Pending(); staged && pending.ID() != key.ID() {
 			next = next.Without(pending.ID()) // it has signed nothing
@@ -220,5 +221,3 @@ func (a Authority) buildChain(certificates []*x509.Certificate, key crypto.Signe
 	}
 	return chain, nil
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }

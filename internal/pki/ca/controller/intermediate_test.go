@@ -21,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -178,7 +179,7 @@ func TestAnotherKeyIdentifierWaitsUntilTheCertificateIsDue(t *testing.T) {
 	a := Authority{Ring: keyring.Ring{Keys: []keyring.Key{certify("old", 100*day)}}}
 	for elapsed, want := range map[time.Duration]bool{79 * day: false, 80 * day: true, 101 * day: true} {
 		err := a.CheckChain(certify("new", 200*day), begin.Add(elapsed))
-		if (err == nil) != want || (err != nil && !strings.Contains(err.Error(), formatTime(begin.Add(80*day)))) {
+		if (err == nil) != want || (err != nil && !strings.Contains(err.Error(), printable.Time(begin.Add(80*day)))) {
 			t.Errorf("after %s: got %v, want accepted=%t, or else the time of that", elapsed, err, want)
 		}
 	}

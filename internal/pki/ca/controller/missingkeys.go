@@ -15,6 +15,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -48,5 +49,5 @@ func isRootKey(key pkiv1alpha1.AuthorityKey) bool {
 
 func describeMissing(key pkiv1alpha1.AuthorityKey) string {
 	return fmt.Sprintf("key %s of %q was replaced, so its certificates have no CRL and cannot be revoked, although they may be valid until %s; "+
-		"add its files as another authority without signers, or have its issuer revoke it", key.ID, key.Subject, key.NextPhaseTime.UTC().Format(time.RFC3339))
+		"add its files as another authority without signers, or have its issuer revoke it", key.ID, key.Subject, printable.Time(key.NextPhaseTime.Time))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // CheckChain fails if a key's chain is unfit to join the CA's key ring, whether it was imported or is from files.
@@ -37,7 +38,7 @@ func (a Authority) CheckChain(key keyring.Key, now time.Time) error {
 	}
 	for _, certificate := range key.Chain {
 		if !now.Before(certificate.NotAfter) {
-			return fmt.Errorf("certificate %q expired at %s", certrecords.Name(certificate.RawSubject), formatTime(certificate.NotAfter))
+			return fmt.Errorf("certificate %q expired at %s", certrecords.Name(certificate.RawSubject), printable.Time(certificate.NotAfter))
 		}
 		if algorithm := certificate.SignatureAlgorithm; certificate != top && (algorithm == x509.SHA1WithRSA || algorithm == x509.ECDSAWithSHA1) {
 			return fmt.Errorf("certificate %q is signed with SHA-1, which clients reject", certrecords.Name(certificate.RawSubject))
@@ -49,7 +50,7 @@ func (a Authority) CheckChain(key keyring.Key, now time.Time) error {
 		}
 	}
 	if start := latest(own.NotBefore, notBefore(key.Chain)); key.Phase == keyring.Active && now.Before(start) {
-		return fmt.Errorf("the chain is not valid before %s", formatTime(start))
+		return fmt.Errorf("the chain is not valid before %s", printable.Time(start))
 	}
 	return nil
 }
@@ -73,10 +74,10 @@ func checkSameKey(previous, next keyring.Key, now time.Time) error {
 	case hasSigned && !bytes.Equal(before.SubjectKeyId, after.SubjectKeyId) && now.Before(due):
 		return fmt.Errorf("the new certificate has another key identifier, so OpenSSL would find no CRL for the "+
 			"certificates issued so far; it is accepted from %s, when the previous one is due; "+
-			"to avoid that, keep the identifier or use a new key", formatTime(due))
+			"to avoid that, keep the identifier or use a new key", printable.Time(due))
 	case keepsRoot && next.NotAfter().Before(previous.NotAfter()) && !after.NotBefore.After(before.NotBefore):
 		return fmt.Errorf("this is an earlier certificate of key %s, which would shorten the CA from %s to %s",
-			next.ID(), formatTime(previous.NotAfter()), formatTime(next.NotAfter()))
+			next.ID(), printable.Time(previous.NotAfter()), printable.Time(next.NotAfter()))
 	}
 	return nil
 }

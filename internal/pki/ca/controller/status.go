@@ -16,6 +16,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -102,7 +103,7 @@ func (r rotation) expiryProblem() string {
 		return ""
 	}
 	first, due := firstToExpire(r.Ring.Active().Chain)
-	left, when := first.NotAfter.Sub(r.now), first.NotAfter.UTC().Format(time.RFC3339)
+	left, when := first.NotAfter.Sub(r.now), printable.Time(first.NotAfter)
 	switch {
 	case r.Generated && r.expired():
 		return "the CA has expired; check the clock, and then rotate it"

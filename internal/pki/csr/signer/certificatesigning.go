@@ -23,6 +23,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 // Name is the controller's name in kube-controller-manager.
@@ -122,7 +123,7 @@ func (c *Controller) issue(ctx context.Context, work csr.Work, signer *signing.S
 	}
 	c.config.Metrics.Issued(signer, leaf, time.Since(work.Noticed))
 	c.config.Events.Eventf(work.CSR, corev1.EventTypeNormal, "Issued", "CA %s issued certificate %x, which expires at %s",
-		signer.Authority(), leaf.SerialNumber, leaf.NotAfter.UTC().Format(time.RFC3339))
+		signer.Authority(), leaf.SerialNumber, printable.Time(leaf.NotAfter))
 	if result.DroppedNames != "" {
 		c.config.Events.Eventf(work.CSR, corev1.EventTypeWarning, "NamesDropped", "The certificate omits names that signer %s does not allow: %s", signer.Name(), result.DroppedNames)
 	}

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
 
@@ -140,7 +141,7 @@ func notAfter(chain []byte) string {
 	if !ok {
 		return none
 	}
-	return expiry.UTC().Format(time.RFC3339)
+	return printable.Time(expiry)
 }
 
 // summary returns the text of the Condition column. It starts with Denied, Approved or Pending, in that order of precedence.

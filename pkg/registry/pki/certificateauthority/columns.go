@@ -6,11 +6,11 @@ package certificateauthority
 import (
 	"cmp"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
@@ -41,7 +41,7 @@ func (c Columns) Cells(ca *pkiv1alpha1.CertificateAuthority) []any {
 	for _, key := range ca.Status.Keys {
 		phases = append(phases, string(key.Phase))
 		if key.Phase == pkiv1alpha1.KeyActive {
-			expires = key.NotAfter.UTC().Format(time.RFC3339)
+			expires = printable.Time(key.NotAfter.Time)
 		}
 	}
 	return []any{

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
@@ -99,7 +99,7 @@ func Delete(ctx context.Context, store *genericregistry.Store, request strategy.
 	validate := func(ctx context.Context, obj runtime.Object) error {
 		if expiry := obj.(*pkiv1alpha1.CertificateRevocation).Status.NotAfter; !request.Clock.Now().After(expiry.Time) {
 			return apierrors.NewForbidden(store.DefaultQualifiedResource, request.Name,
-				fmt.Errorf("a revocation cannot be undone; it can be deleted after the certificate expires at %s", expiry.UTC().Format(time.RFC3339)))
+				fmt.Errorf("a revocation cannot be undone; it can be deleted after the certificate expires at %s", printable.Time(expiry.Time)))
 		}
 		return request.Validate(ctx, obj)
 	}

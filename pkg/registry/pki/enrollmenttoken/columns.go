@@ -7,11 +7,11 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
@@ -56,6 +56,6 @@ func (c Columns) Cells(token *pkiv1alpha1.EnrollmentToken) []any {
 	}
 	return []any{
 		token.Name, cmp.Or(spec.Subject, none), cmp.Or(names, none), spec.SignerName, token.Status.Creator.Username,
-		spec.ExpirationTime.UTC().Format(time.RFC3339), state, table.Age(c.clock, token.CreationTimestamp), cmp.Or(token.Status.SerialNumber, none),
+		printable.Time(spec.ExpirationTime.Time), state, table.Age(c.clock, token.CreationTimestamp), cmp.Or(token.Status.SerialNumber, none),
 	}
 }

@@ -7,12 +7,12 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/table"
 )
@@ -61,7 +61,7 @@ func (c Columns) Cells(record *pkiv1alpha1.IssuedCertificate) []any {
 	}
 	return []any{
 		record.Name, cmp.Or(spec.Subject, none), cmp.Or(names, none), spec.SignerName, cmp.Or(spec.Requester, none),
-		spec.NotAfter.UTC().Format(time.RFC3339), string(record.State(c.clock.Now())), table.Age(c.clock, record.CreationTimestamp),
+		printable.Time(spec.NotAfter.Time), string(record.State(c.clock.Now())), table.Age(c.clock, record.CreationTimestamp),
 		spec.Issuer, request,
 	}
 }
