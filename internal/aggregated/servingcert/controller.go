@@ -24,6 +24,7 @@ import (
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
@@ -93,7 +94,7 @@ type Controller struct {
 	// state is the last known content of the Secret. lastErrors holds the last logged error for each object. These fields need no
 	// lock, because only New and Run use them, and never concurrently.
 	state      State
-	lastErrors map[string]string
+	lastErrors map[string]lasterror.Tracker
 	// unregistered is true while an APIService is missing during the registrationPeriod, which begins at created.
 	unregistered bool
 	created      time.Time
@@ -126,7 +127,7 @@ func newController(config Config, gauge servercerts.ExpiryGauge) (*Controller, e
 		config.Clock = clock.RealClock{}
 	}
 	return &Controller{
-		config: config, secrets: config.Secrets.Secrets(config.Namespace), expiry: gauge, lastErrors: map[string]string{}, created: config.Clock.Now(),
+		config: config, secrets: config.Secrets.Secrets(config.Namespace), expiry: gauge, lastErrors: map[string]lasterror.Tracker{}, created: config.Clock.Now(),
 	}, nil
 }
 
@@ -204,12 +205,12 @@ func (c *Controller) Run(ctx context.Context) {
 // report logs an object's error unless it is the same as the previous one. It also logs when the error clears.
 func (c *Controller) report(ctx context.Context, about string, err error) {
 	logger := klog.FromContext(ctx)
-	switch before, failed := c.lastErrors[about]; {
+	switch last, failed := c.lastErrors[about]; {
 	case err == nil && failed:
 		delete(c.lastErrors, about)
 		logger.Info("Serving certificate reconciliation recovered", "about", about)
-	case err != nil && before != err.Error() && ctx.Err() == nil:
-		c.lastErrors[about] = err.Error()
+	case err != nil && ctx.Err() == nil && last.Changed(err):
+		c.lastErrors[about] = last
 		logger.Error(err, "Failed to reconcile the serving certificate; retrying", "about", about)
 	}
 }

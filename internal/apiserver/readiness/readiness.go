@@ -9,7 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/singleflight"
@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/server/healthz"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
 
@@ -54,8 +55,9 @@ type checker struct {
 	added dependency.ReadyCheck
 	// Concurrent probes share one call, because /readyz needs no credentials and a check may hang.
 	calls singleflight.Group
-	// last is the text of the last result, so that each cause is logged once.
-	last atomic.Pointer[string]
+
+	mu     sync.Mutex
+	logged lasterror.Tracker
 }
 
 // Name implements healthz.HealthChecker.
@@ -71,11 +73,13 @@ func (c *checker) Check(r *http.Request) error {
 	case <-time.After(timeout):
 		err = fmt.Errorf("no result within %s", timeout)
 	}
-	previous := c.last.Swap(new(fmt.Sprint(err)))
+	c.mu.Lock()
+	changed := c.logged.Changed(err)
+	c.mu.Unlock()
 	if err == nil {
 		return nil
 	}
-	if previous == nil || *previous != err.Error() {
+	if changed {
 		klog.FromContext(ctx).Error(err, "Readiness check failed", "check", c.Name())
 	}
 	return errors.New("the check failed; see the server's log")

@@ -25,6 +25,7 @@ import (
 	"go.etcd.io/etcd/client/pkg/v3/types"
 
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
 
@@ -96,16 +97,16 @@ func Prepare(ctx context.Context, c Config) error {
 
 // retry calls step until it succeeds, and logs why it has not.
 func (c Config) retry(ctx context.Context, step func() error) error {
-	var reason string
+	var last lasterror.Tracker
 	var logged time.Time
 	for {
 		err := step()
 		if err == nil {
 			return nil
 		}
-		if ctx.Err() == nil && (err.Error() != reason || time.Since(logged) > logInterval) {
-			reason, logged = err.Error(), time.Now()
-			c.Log.Print("Waiting: ", reason)
+		if ctx.Err() == nil && (last.Changed(err) || time.Since(logged) > logInterval) {
+			logged = time.Now()
+			c.Log.Print("Waiting: ", err)
 		}
 		if !sleep.For(ctx, retryInterval) {
 			return fmt.Errorf("stopped while waiting: %w", err)

@@ -24,6 +24,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/sleep"
@@ -38,6 +39,8 @@ var errNoServingCertificate = errors.New("the ACME listener has no certificate")
 type servingState struct {
 	certificate atomic.Pointer[tls.Certificate]
 	problem     atomic.Pointer[error]
+	// reported belongs to the goroutine of keepCertificateCurrent.
+	reported lasterror.Tracker
 	// settled is closed once there is a certificate or a problem, or the first attempts have taken too long.
 	settled chan struct{}
 }
@@ -110,7 +113,7 @@ func (s *Server) keepCertificateCurrent(ctx context.Context) {
 }
 
 func (s *Server) setProblem(ctx context.Context, err error) {
-	if fmt.Sprint(err) == fmt.Sprint(s.ListenerProblem()) {
+	if !s.serving.reported.Changed(err) {
 		return
 	}
 	s.serving.problem.Store(&err)

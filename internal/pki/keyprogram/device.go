@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
@@ -102,6 +103,7 @@ type device struct {
 
 	mu       sync.Mutex
 	err      error
+	logged   lasterror.Tracker
 	lastCall time.Time
 }
 
@@ -173,9 +175,9 @@ func (d *device) call(ctx context.Context, digest []byte, hash crypto.Hash) ([]b
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if logger := klog.FromContext(ctx); err != nil && (d.err == nil || d.err.Error() != err.Error()) {
+	if logger, changed := klog.FromContext(ctx), d.logged.Changed(err); changed && err != nil {
 		logger.Error(nil, "An external CA key is unavailable; will retry", "cause", Describe(err))
-	} else if err == nil && d.err != nil {
+	} else if changed {
 		logger.Info("An external CA key is available again", "program", d.Program())
 	}
 	d.err, d.lastCall = err, time.Now()

@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/sleep"
 )
@@ -138,15 +139,14 @@ func (c Controller) serve(ctx context.Context, signer *signing.PodSigner, reques
 
 // retry repeats a step without which the named signers cannot issue, until it succeeds. It returns false if ctx is done first.
 func retry(ctx context.Context, step func(context.Context) error, signers ...string) bool {
-	var logged string
+	var logged lasterror.Tracker
 	for delay := minRetry; ; delay = min(2*delay, maxRetry) {
 		err := step(ctx)
 		if err == nil || ctx.Err() != nil {
 			return err == nil
 		}
 		countError(signers)
-		if err.Error() != logged {
-			logged = err.Error()
+		if logged.Changed(err) {
 			klog.FromContext(ctx).Error(err, "Cannot issue pod certificates; retrying. CSRs are not affected")
 		}
 		if !sleep.For(ctx, delay) {

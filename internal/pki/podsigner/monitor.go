@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	"github.com/pinnace-io/pinnace/internal/pki/poddenials"
 )
 
@@ -67,13 +68,12 @@ func (m *monitor) run(ctx context.Context, informer cache.SharedIndexInformer) {
 	}
 	defer lacking().Reset() // only the leader reports
 	lister := certificateslisters.NewPodCertificateRequestLister(informer.GetIndexer())
-	var logged string
+	var logged lasterror.Tracker
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		requests, _ := lister.List(labels.Everything()) // a cache does not fail
 		err := m.updateDenied(ctx, requests)
 		m.export(requests)
-		if err != nil && ctx.Err() == nil && err.Error() != logged {
-			logged = err.Error()
+		if err != nil && ctx.Err() == nil && logged.Changed(err) {
 			klog.FromContext(ctx).Error(err, "Cannot keep track of denied pods; retrying. Signing is not affected")
 		}
 	}, monitorPeriod)
