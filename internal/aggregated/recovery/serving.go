@@ -16,7 +16,9 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/pager"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
@@ -56,15 +58,11 @@ func (r *restore) checkServing(ctx context.Context) error {
 		return err
 	}
 	// A list fails if the server cannot decrypt a revocation.
-	for options := (metav1.ListOptions{Limit: 500}); ; {
-		page, err := pki.CertificateRevocations().List(ctx, options)
-		if err != nil {
-			return fmt.Errorf("listing the revocations: %w", err)
-		}
-		options.Continue = page.Continue
-		if page.Continue == "" {
-			break
-		}
+	revocations := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+		return pki.CertificateRevocations().List(ctx, options)
+	})
+	if err := revocations.EachListItem(ctx, metav1.ListOptions{}, func(runtime.Object) error { return nil }); err != nil {
+		return fmt.Errorf("listing the revocations: %w", err)
 	}
 	for _, authority := range r.checked.GeneratedCAs {
 		if ring, restored := r.plan.rings[authority]; restored {

@@ -46,7 +46,7 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 			copied.Insert(native.Labels[daemonsetcopy.SourceUIDLabel])
 		}
 	}
-	err := eachObject(ctx, insp, resource, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
+	err := eachObject(ctx, insp, resource, &appsv1.DaemonSetList{}, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
 		sources.Insert(source.Namespace + "/" + source.Name)
 		if waited := pendingFor(source, time.Now().Add(insp.clockOffset)); waited > maxPending {
 			out = append(out, Finding{

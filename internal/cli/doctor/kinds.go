@@ -12,8 +12,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/tools/pager"
 )
 
 // kinds checks for kinds that are no longer served because Pinnace took over a native group. An APIService routes the whole group
@@ -142,22 +144,26 @@ func (insp *inspection) checkMissingKinds(ctx context.Context, gv schema.GroupVe
 // volumes maps ClusterTrustBundle and PodCertificateRequest to the pods whose projected volumes need that kind.
 func (insp *inspection) volumes(ctx context.Context) (map[string][]string, error) {
 	out := map[string][]string{}
-	options := metav1.ListOptions{Limit: 500}
-	for {
-		pods, err := insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
-		if err != nil {
-			return nil, err
+	err := insp.eachPod(ctx, func(pod *corev1.Pod) {
+		for _, kind := range volumesOf(pod) {
+			out[kind] = append(out[kind], pod.Namespace+"/"+pod.Name)
 		}
-		for _, pod := range pods.Items {
-			for _, kind := range volumesOf(&pod) {
-				out[kind] = append(out[kind], pod.Namespace+"/"+pod.Name)
-			}
-		}
-		options.Continue = pods.Continue
-		if options.Continue == "" {
-			return out, nil
-		}
+	})
+	if err != nil {
+		return nil, err
 	}
+	return out, nil
+}
+
+// eachPod visits the pods of all namespaces.
+func (insp *inspection) eachPod(ctx context.Context, visit func(*corev1.Pod)) error {
+	pods := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+		return insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
+	})
+	return pods.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
+		visit(object.(*corev1.Pod))
+		return nil
+	})
 }
 
 func volumesOf(pod *corev1.Pod) []string {

@@ -8,19 +8,17 @@ import (
 	"fmt"
 	"net/url"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/pager"
 
 	"github.com/pinnace-io/pinnace/internal/aggregated/leftovers"
 )
 
-const (
-	leftoverPageSize = 500
-	// maxLeftoverNames is larger than for other findings, because no other command lists these objects.
-	maxLeftoverNames = 50
-)
+// maxLeftoverNames is larger than for other findings, because no other command lists these objects.
+const maxLeftoverNames = 50
 
 // leftoverObjects reports objects that have outlived their namespace, which happens if it is deleted while there is no APIService.
 func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
@@ -55,7 +53,7 @@ func leftoverObjects(ctx context.Context, insp *inspection) ([]Finding, error) {
 		namespaces[namespace.Name] = &namespace
 	}
 	for _, resource := range resources {
-		if err := eachObject(ctx, insp, resource, visit); err != nil {
+		if err := eachObject(ctx, insp, resource, &metav1.PartialObjectMetadataList{}, visit); err != nil {
 			return nil, err
 		}
 	}
@@ -82,26 +80,18 @@ func deletedWithNamespace(groups []group) (out []schema.GroupVersionResource) {
 	return out
 }
 
-func eachObject[T metav1.PartialObjectMetadata | appsv1.DaemonSet](
-	ctx context.Context, insp *inspection, resource schema.GroupVersionResource, visit func(schema.GroupResource, *T) error,
+// eachObject visits the objects of a resource. It decodes each page into a copy of emptyList, whose items must have the type T.
+func eachObject[T runtime.Object](
+	ctx context.Context, insp *inspection, resource schema.GroupVersionResource, emptyList runtime.Object, visit func(schema.GroupResource, T) error,
 ) error {
-	path := fmt.Sprintf("/apis/%s/%s?limit=%d", resource.GroupVersion(), resource.Resource, leftoverPageSize)
-	for next := path; ; {
-		var page struct {
-			metav1.ListMeta `json:"metadata"`
-			Items           []T `json:"items"`
+	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+		path := fmt.Sprintf("/apis/%s/%s?limit=%d", resource.GroupVersion(), resource.Resource, options.Limit)
+		if options.Continue != "" {
+			path += "&continue=" + url.QueryEscape(options.Continue)
 		}
-		if _, err := insp.read(ctx, next, &page); err != nil {
-			return err
-		}
-		for _, object := range page.Items {
-			if err := visit(resource.GroupResource(), &object); err != nil {
-				return err
-			}
-		}
-		if page.Continue == "" {
-			return nil
-		}
-		next = path + "&continue=" + url.QueryEscape(page.Continue)
-	}
+		page := emptyList.DeepCopyObject()
+		_, err := insp.read(ctx, path, page)
+		return page, err
+	})
+	return pages.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error { return visit(resource.GroupResource(), object.(T)) })
 }

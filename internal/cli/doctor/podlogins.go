@@ -13,8 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/tools/pager"
 	"k8s.io/utils/ptr"
 )
 
@@ -115,13 +113,7 @@ func (c *loginClients) add(pod *corev1.Pod, host string) {
 }
 
 func (insp *inspection) loginClients(ctx context.Context) (clients loginClients, _ error) {
-	pods := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-		return insp.Kube.CoreV1().Pods(metav1.NamespaceAll).List(ctx, options)
-	})
-	err := pods.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
-		clients.add(object.(*corev1.Pod), insp.loginHost())
-		return nil
-	})
+	err := insp.eachPod(ctx, func(pod *corev1.Pod) { clients.add(pod, insp.loginHost()) })
 	return clients, err
 }
 

@@ -37,7 +37,7 @@ func authorWebhooks(ctx context.Context, insp *inspection) ([]Finding, error) {
 	for _, namespace := range insp.newestPod(ctx).listFlag("--daemonset-namespaces") {
 		probes[namespace] = ""
 	}
-	err = eachObject(ctx, insp, resource, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
+	err = eachObject(ctx, insp, resource, &appsv1.DaemonSetList{}, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
 		if c := conditionOf(source, privileged.ConditionProjected); c.Status == corev1.ConditionTrue && source.DeletionTimestamp == nil {
 			probes[source.Namespace] = source.Name
 		}
