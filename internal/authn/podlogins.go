@@ -46,6 +46,10 @@ type PodLogins struct {
 	Audience string
 }
 
+// PodLoginAudience returns the audience of the tokens with which pods log in to the server behind a Service. It is also the DNS name of
+// that Service, and the name of the server's ClusterTrustBundle.
+func PodLoginAudience(namespace, name string) string { return name + "." + namespace + ".svc" }
+
 // podTokens authenticates tokens through the cluster's TokenReview API, which also knows whether a token's pod still exists.
 type podTokens struct {
 	audience string

@@ -14,11 +14,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+
+	"github.com/pinnace-io/pinnace/internal/authn"
 )
 
 // loginHost returns the audience of a standalone server's tokens, which is also the name of its ClusterTrustBundle.
 func (insp *inspection) loginHost() string {
-	return insp.Service.Name + "." + insp.Service.Namespace + ".svc"
+	return authn.PodLoginAudience(insp.Service.Namespace, insp.Service.Name)
 }
 
 // podLogins checks what the cluster's pods need to log in to a standalone server.

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/rest"
+
+	"github.com/pinnace-io/pinnace/internal/authn"
 )
 
 // PodLogins lets the service accounts of a cluster log in to a standalone server.
@@ -25,7 +27,7 @@ type PodLogins struct {
 // Host returns the DNS name of the Service. It is also the audience of the tokens, and the name of the ClusterTrustBundle.
 func (p *PodLogins) Host() string {
 	namespace, name, _ := strings.Cut(p.Service, "/")
-	return name + "." + namespace + ".svc"
+	return authn.PodLoginAudience(namespace, name)
 }
 
 func (p *PodLogins) addFlags(flags *pflag.FlagSet) {
