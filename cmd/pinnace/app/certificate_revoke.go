@@ -130,7 +130,7 @@ func (f *revokeFlags) run(ctx context.Context, c *clientCommand, args []string) 
 	}
 	revocation, created, err := caclient.Revoke(ctx, pki, spec)
 	// A name such as "ada" is also a hexadecimal number.
-	if err != nil && !certs.IsRecordName(spec.SerialNumber) && strings.Contains(err.Error(), "no record has this serial number") {
+	if errors.As(err, new(caclient.UnknownSerialError)) && !certs.IsRecordName(spec.SerialNumber) {
 		return adviseOnNames(c, fmt.Errorf("%q is neither a file nor the serial number of a record; "+
 			"a certificate without a record needs its file, or --authority", args[0]))
 	} else if err != nil {

@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -59,6 +60,27 @@ func RejectionReason(err error) string {
 		return ""
 	}
 	return status.ErrStatus.Message
+}
+
+// RejectionCause returns the type of the cause in a 401 response, such as pkiv1alpha1.CauseRevoked, or "".
+func RejectionCause(err error) metav1.CauseType {
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	if !ok || RejectionReason(err) == "" {
+		return ""
+	}
+	if details := status.ErrStatus.Details; details != nil && len(details.Causes) > 0 {
+		return details.Causes[0].Type
+	}
+	// A server of v0.10 sends no cause. Delete this when the commands no longer support that release.
+	switch message := status.ErrStatus.Message; {
+	case strings.Contains(message, "revoked"):
+		return pkiv1alpha1.CauseRevoked
+	case strings.Contains(message, "expired"):
+		return pkiv1alpha1.CauseExpired
+	case strings.Contains(message, "has no record"):
+		return pkiv1alpha1.CauseNoRecord
+	}
+	return ""
 }
 
 // Keys is the state of the keys of all CAs.

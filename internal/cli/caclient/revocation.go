@@ -68,5 +68,12 @@ func explainInvalid(spec pkiv1alpha1.CertificateRevocationSpec, cause metav1.Sta
 	if cause.Type == metav1.CauseTypeFieldValueNotFound && cause.Field == "spec.authority" {
 		reason = fmt.Sprintf("CA %q not found", spec.Authority)
 	}
-	return fmt.Errorf("cannot revoke %s: %s", cmp.Or(spec.SerialNumber, "the certificate"), reason)
+	err := fmt.Errorf("cannot revoke %s: %s", cmp.Or(spec.SerialNumber, "the certificate"), reason)
+	if cause.Type == pkiv1alpha1.CauseNoRecord {
+		return UnknownSerialError{err}
+	}
+	return err
 }
+
+// UnknownSerialError means that no record has the serial number to revoke. With a server of v0.10, that error has no type.
+type UnknownSerialError struct{ error }

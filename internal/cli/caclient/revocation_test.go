@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"math/big"
 	"net/http"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -48,6 +50,16 @@ func TestRevokeReportsTheCause(t *testing.T) {
 		})
 		if _, _, err := Revoke(t.Context(), group.pki, pkiv1alpha1.CertificateRevocationSpec{SerialNumber: "0abc", Authority: "web"}); fmt.Sprint(err) != want {
 			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestUnknownSerialHasAType(t *testing.T) {
+	t.Parallel()
+	for cause, want := range map[metav1.CauseType]bool{pkiv1alpha1.CauseNoRecord: true, metav1.CauseTypeFieldValueInvalid: false} {
+		err := explainInvalid(pkiv1alpha1.CertificateRevocationSpec{SerialNumber: "0ada"}, metav1.StatusCause{Type: cause})
+		if got := errors.As(err, new(UnknownSerialError)); got != want {
+			t.Errorf("%s: is an UnknownSerialError: %t, want %t", cause, got, want)
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -40,12 +39,11 @@ func (o Options) connectAsHolder(
 ) (*caclient.Client, *pkiv1alpha1.IssuedCertificate, error) {
 	serial := certs.Serial(certificate.SerialNumber)
 	client, err := caclient.NewWithCertificate(ctx, config, certificate, key, o.Report)
-	switch reason := caclient.RejectionReason(err); {
-	case strings.Contains(reason, "revoked"):
+	switch reason, cause := caclient.RejectionReason(err), caclient.RejectionCause(err); {
+	case cause == pkiv1alpha1.CauseRevoked:
 		return nil, nil, fmt.Errorf("certificate %s is revoked, so %w", serial, errEnded)
 	// Only the server knows whether the signer has a grace period.
-	case apierrors.IsUnauthorized(err) && time.Now().After(certificate.NotAfter) &&
-		(reason == "" || strings.Contains(reason, "expired")):
+	case apierrors.IsUnauthorized(err) && time.Now().After(certificate.NotAfter) && (reason == "" || cause == pkiv1alpha1.CauseExpired):
 		return nil, nil, fmt.Errorf("certificate %s expired at %s, so %w",
 			serial, printable.Time(certificate.NotAfter), errEnded)
 	case reason != "":
@@ -148,7 +146,7 @@ func (r *renewer) adviseEnrollment(err error, command string) error {
 }
 
 func hasNoRecord(err error) bool {
-	return strings.Contains(caclient.RejectionReason(err), "has no record")
+	return caclient.RejectionCause(err) == pkiv1alpha1.CauseNoRecord
 }
 
 // issueRenewal requests the successor of the installed certificate. It prefers self-renewal, which needs no approval.

@@ -10,6 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
@@ -27,7 +28,13 @@ func (s *Service) check(view grantstate.View, g grantstate.Grant) error {
 	case status.State == pkiv1alpha1.GrantActive:
 		return nil
 	case status.State == pkiv1alpha1.GrantWithdrawn:
-		return apierrors.NewUnauthorized(status.Message)
+		cause := metav1.CauseType(status.Reason)
+		if cause == pkiv1alpha1.CauseRevoked && g.Unrecorded {
+			cause = pkiv1alpha1.CauseNoRecord
+		}
+		err := apierrors.NewUnauthorized(status.Message)
+		err.ErrStatus.Details = &metav1.StatusDetails{Causes: []metav1.StatusCause{{Type: cause, Message: status.Message}}}
+		return err
 	case status.Reason == grantstate.NotPermitted:
 		return s.forbidden("%s", status.Message)
 	default:
@@ -116,7 +123,7 @@ func (s *Service) certificateFacts(certificate *x509.Certificate, record *pkiv1a
 	case s.Revocations.Compromised(certificate.PublicKey):
 		g.Revocation = "has a key that is revoked"
 	case !hasRecord:
-		g.Revocation = "has no record"
+		g.Revocation, g.Unrecorded = "has no record", true
 	case series != nil && s.Revocations.OriginRevoked(series.Origin):
 		g.Revocation = "is revoked together with an earlier or later renewal"
 	}

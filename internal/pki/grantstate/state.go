@@ -33,9 +33,9 @@ const (
 
 // The values of GrantStatus.Reason.
 const (
-	Revoked              = "Revoked"
+	Revoked              = string(pkiv1alpha1.CauseRevoked)
 	CAReplaced           = "CAReplaced"
-	Expired              = "Expired"
+	Expired              = string(pkiv1alpha1.CauseExpired)
 	CreatorRevoked       = "CreatorRevoked"
 	RevocationUnreadable = "RevocationUnreadable"
 	Restored             = "Restored"
@@ -56,6 +56,8 @@ type Grant struct {
 
 	// Revocation says how the grant itself was revoked, or is empty.
 	Revocation string
+	// Unrecorded is true if a certificate counts as revoked only because it has no record.
+	Unrecorded bool
 	// SignerKeyReplaced is true if the grant is bound to a CA key that its signer no longer has.
 	SignerKeyReplaced bool
 	// Expiry is zero if the grant does not expire. It stays usable for GracePeriod after that.

@@ -202,7 +202,11 @@ func (c Config) complete(ctx context.Context, revocation *pkiv1alpha1.Certificat
 	}
 	t, err := c.resolve(ctx, revocation.Spec)
 	if invalid, ok := errors.AsType[*field.Error](err); ok {
-		return target{}, apierrors.NewInvalid(kind, revocation.Name, field.ErrorList{invalid})
+		response := apierrors.NewInvalid(kind, revocation.Name, field.ErrorList{invalid})
+		if invalid.Origin == originNoRecord {
+			response.ErrStatus.Details.Causes[0].Type = pkiv1alpha1.CauseNoRecord
+		}
+		return target{}, response
 	} else if err != nil {
 		return target{}, apierrors.NewServiceUnavailable(fmt.Sprintf("looking up the certificate's record: %v", err))
 	}

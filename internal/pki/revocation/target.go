@@ -81,10 +81,16 @@ func (c Config) resolve(ctx context.Context, spec pkiv1alpha1.CertificateRevocat
 	return c.resolveSerial(ctx, spec, authority, path.Child("serialNumber"))
 }
 
+// originNoRecord marks the field errors that the response reports with pkiv1alpha1.CauseNoRecord.
+const originNoRecord = "noRecord"
+
 // resolveSerial finds the certificate with the spec's serial number. If the spec names no CA, the authority argument is zero.
 func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateRevocationSpec, authority cacontroller.Authority, path *field.Path) (target, error) {
 	invalid := func(format string, args ...any) (target, error) {
 		return target{}, field.Invalid(path, spec.SerialNumber, fmt.Sprintf(format, args...))
+	}
+	noRecord := func(advice string) (target, error) {
+		return target{}, field.Invalid(path, spec.SerialNumber, "no record has this serial number"+advice).WithOrigin(originNoRecord)
 	}
 	records, err := c.findSerial(ctx, spec.SerialNumber)
 	decimal, isDecimal := new(big.Int).SetString(spec.SerialNumber, 10)
@@ -123,11 +129,11 @@ func (c Config) resolveSerial(ctx context.Context, spec pkiv1alpha1.CertificateR
 	case len(found) > 1:
 		return invalid("%d certificates have this serial number; give the certificate itself", len(found))
 	case isDecimal:
-		return invalid("no record has this serial number, which appears to be decimal; give the certificate itself, or the hexadecimal form %s", certs.Serial(decimal))
+		return noRecord(", which appears to be decimal; give the certificate itself, or the hexadecimal form " + certs.Serial(decimal))
 	case number.BitLen() > maxSerialBits:
-		return invalid("no record has this serial number, and its encoding exceeds 20 octets; if it is a fingerprint, give the certificate itself")
+		return noRecord(", and its encoding exceeds 20 octets; if it is a fingerprint, give the certificate itself")
 	case spec.Authority == "":
-		return invalid("no record has this serial number; give the certificate itself or, if you are sure of the number, name the authority that issued it")
+		return noRecord("; give the certificate itself or, if you are sure of the number, name the authority that issued it")
 	}
 	t := c.unknownCertificate(authority, spec.SerialNumber)
 	renewal, searchErr := c.findRenewal(ctx, t, spec.Reason)

@@ -68,3 +68,14 @@ const (
 	// CauseRefusedBySigner means that the signer's policy refuses the request, as it would a CertificateSigningRequest.
 	CauseRefusedBySigner metav1.CauseType = "RefusedBySigner"
 )
+
+// The types of the cause in a Status that rejects a credential or a serial number. A credential that is withdrawn for another reason
+// has that GrantStatus.Reason as its cause.
+const (
+	// CauseRevoked means that the credential is revoked, or its key, or another certificate of its series.
+	CauseRevoked metav1.CauseType = "Revoked"
+	// CauseExpired means that the credential has expired, and that any grace period is over.
+	CauseExpired metav1.CauseType = "Expired"
+	// CauseNoRecord means that the server has no IssuedCertificate for the certificate or the serial number.
+	CauseNoRecord metav1.CauseType = "NoRecord"
+)
