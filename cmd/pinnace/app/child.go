@@ -18,6 +18,17 @@ type childExit int
 
 func (e childExit) Error() string { return fmt.Sprint("exit status ", int(e)) }
 
+// isOnlyChildExit reports whether err is a childExit, with no other error joined to it.
+func isOnlyChildExit(err error) bool {
+	switch err := err.(type) { //nolint:errorlint // errors.As would skip the other errors
+	case childExit:
+		return true
+	case interface{ Unwrap() []error }:
+		return len(err.Unwrap()) == 1 && isOnlyChildExit(err.Unwrap()[0])
+	}
+	return false
+}
+
 // withChildArgs makes the flags of a command end at its first argument.
 func withChildArgs(command *cobra.Command) *cobra.Command {
 	command.Args = cobra.ArbitraryArgs

@@ -66,7 +66,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 		return 0
 	}
 	if code, ok := errors.AsType[childExit](err); ok {
-		if err.Error() != code.Error() { // the cleanup has failed too
+		if !isOnlyChildExit(err) { // the cleanup has failed too
 			printError(stderr, err)
 		}
 		return int(code)

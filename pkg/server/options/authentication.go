@@ -109,7 +109,7 @@ func (a *Authentication) validate(kubeFiles bool) []error {
 func (a *Authentication) validateProxy() []error {
 	var errs []error
 	if a.RequestHeader.ClientCAFile != "" {
-		errs = withFlag("--requestheader-*", a.RequestHeader.Validate())
+		errs = upstreamWithFlag("--requestheader-*", a.RequestHeader.Validate())
 	}
 	named := len(a.RequestHeader.AllowedNames) > 0
 	switch {

@@ -125,7 +125,7 @@ func (c *Cluster) validate() []error {
 
 // validateDelegation checks the delegation options, most of which k8s.io/apiserver does not validate.
 func (c *Cluster) validateDelegation() []error {
-	errs := withFlag("--authentication-*", c.Authentication.Validate())
+	errs := upstreamWithFlag("--authentication-*", c.Authentication.Validate())
 	for _, ttl := range []struct {
 		flag  string
 		value time.Duration
@@ -141,7 +141,7 @@ func (c *Cluster) validateDelegation() []error {
 	if _, err := path.NewAuthorizer(c.Authorization.AlwaysAllowPaths); err != nil {
 		errs = append(errs, fmt.Errorf("--authorization-always-allow-paths: %w", err))
 	}
-	return append(errs, withFlag("--authorization-*", c.Authorization.Validate())...)
+	return append(errs, upstreamWithFlag("--authorization-*", c.Authorization.Validate())...)
 }
 
 func (c *Cluster) complete() (*Cluster, error) {

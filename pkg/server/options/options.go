@@ -17,7 +17,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,6 +25,7 @@ import (
 	genericoptions "k8s.io/apiserver/pkg/server/options"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	basecompatibility "k8s.io/component-base/compatibility"
 	"k8s.io/component-base/logs"
 	logsapi "k8s.io/component-base/logs/api/v1"
 
@@ -237,13 +237,17 @@ func (o *Options) Complete() (CompletedOptions, error) {
 		standalone.EnableWebhooks(o.Admission)
 	}
 	if err := o.ServerRun.ComponentGlobalsRegistry.Set(); err != nil {
-		// The validate method reports the same feature gate error, so drop that duplicate.
-		others := slices.DeleteFunc(o.validate(), func(other error) bool { return other.Error() == err.Error() })
+		// Validate the rest with an empty registry, because this one would report the same error again.
+		empty := basecompatibility.NewComponentGlobalsRegistry()
+		_ = empty.Set() // it has nothing that could fail, and would log a warning without the call
+		rest := *o
+		rest.ServerRun = new(*o.ServerRun)
+		rest.ServerRun.ComponentGlobalsRegistry = empty
 		flags := "--feature-gates"
 		if o.testKinds != nil {
 			flags += " or --emulated-version"
 		}
-		return CompletedOptions{}, errors.Join(fmt.Errorf("%s: %w", flags, err), errors.Join(others...))
+		return CompletedOptions{}, errors.Join(fmt.Errorf("%s: %w", flags, err), errors.Join(rest.validate()...))
 	}
 	completed := *o
 	if o.DataDir != "" {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -60,10 +61,10 @@ func (o *Options) validate() []error {
 		errs = append(errs, withFlag("--authorization-config", splitErrors(authz.CheckFile(o.AuthorizationConfigFile)))...)
 	}
 	errs = append(errs, validateAdmission(o.Admission)...)
-	errs = append(errs, withFlag("--audit-*", o.Audit.Validate())...)
+	errs = append(errs, upstreamWithFlag("--audit-*", o.Audit.Validate())...)
 	errs = append(errs, validateFiles(o)...)
 	errs = append(errs, o.Features.Validate()...)
-	errs = append(errs, withFlag("--tracing-config-file", o.Tracing.Validate())...)
+	errs = append(errs, upstreamWithFlag("--tracing-config-file", o.Tracing.Validate())...)
 	return append(errs, validateLogs(o.Logs)...)
 }
 
@@ -87,9 +88,8 @@ func splitErrors(err error) []error {
 	if errors.As(err, &several) {
 		return several.Errors()
 	}
-	// Split only errors from errors.Join, which can be recognized by their newlines. Keep a fmt.Errorf error with several %w verbs
-	// whole.
-	if joined, ok := err.(interface{ Unwrap() []error }); ok && strings.Contains(err.Error(), "\n") {
+	// Split only errors from errors.Join. One from fmt.Errorf with several %w verbs has the same method, but also text of its own.
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && reflect.TypeOf(err) == reflect.TypeOf(errors.Join(err)) {
 		var errs []error
 		for _, part := range joined.Unwrap() {
 			errs = append(errs, splitErrors(part)...)
@@ -103,6 +103,14 @@ func splitErrors(err error) []error {
 }
 
 func withFlag(flag string, errs []error) []error {
+	for i, err := range errs {
+		errs[i] = fmt.Errorf("%s: %w", flag, err)
+	}
+	return errs
+}
+
+// upstreamWithFlag is like withFlag for the errors of k8s.io/apiserver, which have no type. Some of them start with their flag already.
+func upstreamWithFlag(flag string, errs []error) []error {
 	for i, err := range errs {
 		if !strings.HasPrefix(err.Error(), "--") {
 			errs[i] = fmt.Errorf("%s: %w", flag, err)
@@ -119,7 +127,7 @@ func validateAdmission(admission *genericoptions.AdmissionOptions) []error {
 			errs[i] = fmt.Errorf("--%w", err)
 		}
 	}
-	return withFlag("--enable-admission-plugins, --disable-admission-plugins", errs)
+	return upstreamWithFlag("--enable-admission-plugins, --disable-admission-plugins", errs)
 }
 
 func validateServing(o *Options) []error {
