@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
+	pkiissuance "github.com/pinnace-io/pinnace/internal/pki/issuance"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -230,7 +231,7 @@ type warningReporter Reporter
 func (report warningReporter) HandleWarningHeader(_ int, _, text string) {
 	// The commands compare each certificate with its request themselves, which also works for CSRs. A dry run returns no
 	// certificate, and its warning ("would omit") is shown.
-	if !strings.HasPrefix(text, "the certificate omits names ") {
+	if !strings.HasPrefix(text, pkiissuance.OmittedNamesWarning) {
 		report("Warning: %s", text)
 	}
 }

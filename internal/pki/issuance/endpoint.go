@@ -171,16 +171,19 @@ func (a *attempt) auditRequest(ctx context.Context) {
 	}
 }
 
+// OmittedNamesWarning starts a warning that the commands replace with their own. HTTP warnings have no type, so it must not change.
+const OmittedNamesWarning = "the certificate omits names"
+
 // warnAboutDifferences reports how the certificate differs from the request. It reports the lifetime only if the client cannot
 // compare it: a dry run returns no certificate, and a renewal need not know what its first certificate was granted.
 func (a *attempt) warnAboutDifferences(ctx context.Context) {
 	warn := func(format string, args ...any) { warning.AddWarning(ctx, "", fmt.Sprintf(format, args...)) }
 	if a.result.DroppedNames != "" {
-		verb := "omits"
+		start := OmittedNamesWarning
 		if a.dryRun {
-			verb = "would omit"
+			start = "the certificate would omit names"
 		}
-		warn("the certificate %s names that signer %s does not allow: %s", verb, a.signer.Name(), a.result.DroppedNames)
+		warn("%s that signer %s does not allow: %s", start, a.signer.Name(), a.result.DroppedNames)
 	}
 	spec, certificate := a.request.Spec, a.result.Certificate
 	if renewal := a.grant != nil && a.grant.Approved(); (!a.dryRun && !renewal) || spec.ExpirationSeconds == nil {
