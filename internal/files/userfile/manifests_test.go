@@ -33,7 +33,7 @@ func TestManifests(t *testing.T) {
 		"octal":                 {content: "a: 1\n---\nmode: 0644\n", want: []string{`1 {"a":1}`, `2 {"mode":420}`}, warning: "line 3: YAML reads a number with a leading zero"},
 		"missing marker":        {content: "kind: A\nkind: B\n", err: `line 2: key "kind" already set`},
 		"truncated JSON stream": {content: "{\"a\":1}\n{\"b\":", err: "invalid YAML"},
-		"tab in later document": {content: "a: 1\n---\nb:\n\tc: 2\n", err: "line 4: invalid YAML"},
+		"tab in later document": {content: "a: 1\n---\nb:\n\tc: 2\n", err: "invalid YAML: line 4: "},
 		"template":              {content: "a: 1\n---\nname: {{ .Values.name }}\n", err: "line 2: cannot convert"},
 	} {
 		t.Run(name, func(t *testing.T) {

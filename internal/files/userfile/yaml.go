@@ -10,25 +10,19 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
 
-const fenceAdvice = "remove the Markdown code fence, and any text outside it"
-
 var (
-	yamlErrorLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
 	// jsonOnlyEscape matches the JSON escapes that the YAML parser does not support. It also matches "\\", so that an escaped
 	// backslash is not mistaken for the start of an escape.
 	jsonOnlyEscape = regexp.MustCompile(`(?i)\\[\\/]|\\ud[89ab]..\\ud[c-f]..`)
 	// codeFence matches the first Markdown code fence that cannot be part of a multi-line value: one that is not indented, or that
 	// starts the file.
 	codeFence = regexp.MustCompile("(?m)(?:\\A\\s*|^)(?:```|~~~)")
-	// needsQuotes matches a line whose value starts with a YAML indicator, continues after a closing quote, or contains ": ".
-	needsQuotes = regexp.MustCompile(`^[^#"']*(: |- |\[)\s*([!*&@%\x60]|('[^']*'|"[^"]*") *[^\s#,:\]}'])|^[\s\w-]+: +[^\s"'{\[#][^#]*:( |$)`)
 )
 
 // YAML checks a YAML or JSON configuration file and returns it as UTF-8, ready for any decoder that reads the first
@@ -95,17 +89,24 @@ func unescapeJSON(escape string) string {
 	return text
 }
 
-// parseFile is like parseDocuments, but its errors name the likely cause.
+// parseFile is like parseDocuments, with errors for the file's author.
 func parseFile(text string) (documents []*yaml.Node, skipped bool, err error) {
+	// The parser would name neither the line nor the remedy.
+	for i, line := range strings.Split(text, "\n") {
+		if !utf8.ValidString(line) {
+			return nil, false, fmt.Errorf("line %d: found a character in another encoding, such as Windows-1252; save the file as UTF-8", i+1)
+		}
+	}
 	documents, skipped, err = parseDocuments(text)
 	// A fence need not be a syntax error: YAML can read it and the lines after it as one string.
 	if err != nil || (len(documents) > 0 && documents[0].Content[0].Kind == yaml.ScalarNode) {
 		if fence := codeFence.FindStringIndex(text); fence != nil {
-			return nil, false, fmt.Errorf("line %d: invalid YAML: %s", lineAt(text, fence[1]), fenceAdvice)
+			return nil, false, fmt.Errorf("line %d: invalid YAML: remove the Markdown code fence, and any text outside it", lineAt(text, fence[1]))
 		}
 	}
 	if err != nil {
-		return nil, false, explainSyntax(err, strings.Split(text, "\n"))
+		return nil, false, fmt.Errorf("invalid YAML: %s; if a value has punctuation, quote it, and indent with spaces, not tabs",
+			strings.TrimPrefix(err.Error(), "yaml: "))
 	}
 	return documents, skipped, nil
 }
@@ -131,42 +132,6 @@ func parseDocuments(text string) (documents []*yaml.Node, skipped bool, err erro
 // parserLines splits text into lines in the same way as the YAML parser, which also recognizes Unicode line breaks.
 func parserLines(text string) []string {
 	return strings.Split(strings.NewReplacer("\u0085", "\n", "\u2028", "\n", "\u2029", "\n").Replace(text), "\n")
-}
-
-// explainSyntax adds the likely cause to a parser error. The parser's own error often has no line number, or points at the start
-// of the enclosing block.
-func explainSyntax(err error, lines []string) error {
-	from := 0
-	if match := yamlErrorLine.FindStringSubmatch(err.Error()); match != nil {
-		from, _ = strconv.Atoi(match[1])
-	}
-	problem := yamlErrorLine.ReplaceAllString(err.Error(), "")
-	attempts := 20 // check at most 20 candidate lines, because each check parses the file again
-	for i := max(from-3, 0); i < len(lines) && attempts > 0; i++ {
-		var advice string
-		switch line := lines[i]; {
-		case !utf8.ValidString(line):
-			return fmt.Errorf("line %d: found a character in another encoding, such as Windows-1252; save the file as UTF-8", i+1)
-		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
-			advice = "indent with spaces, not tabs"
-		case codeFence.MatchString(line):
-			advice = fenceAdvice
-		case strings.Contains(line, ":\u00a0"):
-			return fmt.Errorf("line %d: invalid YAML: replace the no-break space after the colon with a normal space", i+1)
-		case strings.HasPrefix(strings.TrimSpace(line), "//"):
-			return fmt.Errorf(`line %d: invalid YAML: %s; "//" does not start a comment`, i+1, problem)
-		case needsQuotes.MatchString(line):
-			advice = "if the value is text, quote it"
-		default:
-			continue
-		}
-		attempts--
-		// This line is the cause only if the file, truncated after it, fails with the same error.
-		if _, _, partial := parseDocuments(strings.Join(lines[:i+1], "\n") + "\n"); partial != nil && partial.Error() == err.Error() {
-			return fmt.Errorf("line %d: invalid YAML: %s; %s", i+1, problem, advice)
-		}
-	}
-	return fmt.Errorf("invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
 // ReadYAML reads a file, and checks and converts its content with the YAML function.

@@ -4,10 +4,12 @@
 package userfile
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 )
 
@@ -50,18 +52,9 @@ func TestYAMLRejects(t *testing.T) {
 		"a: !!csr.ok":                     "quote it",
 		"a:\n  !csr.ok":                   "quote it",
 		"a: [b, !c d]":                    "quote it",
-		"a: !(b || c)":                    "quote it",
-		"a: !has(b) && c":                 "quote it",
-		`a: !b.startsWith("c")`:           "quote it",
-		"a: 'b' in c":                     "quote it",
-		"a: b ? c : d":                    "quote it",
-		"a: oidc:":                        "quote it",
-		"a: [*.example.com]":              "quote it",
-		"a: &x b\nc: *x\nd: *all":         "quote it",
 		"a: &admins":                      "quote it",
 		"a: b == 'room #1'":               "quote it",
 		"```":                             "code fence",
-		"a:\u00a0b":                       "no-break space",
 		"// a: b":                         "start a comment with",
 		"a: 0100":                         "quote it",
 		"a: [“ann”]":                      "quote it",
@@ -69,7 +62,6 @@ func TestYAMLRejects(t *testing.T) {
 		"a: [null]":                       "quote it",
 		"a:\n- #admins":                   "quote it",
 		"a:\n- b\n  - c":                  "align the dashes",
-		"a:\n\tb: c":                      "not tabs",
 		"a: caf\xe9 noir":                 "UTF-8",
 		"a: b\na: c":                      `key "a" already set`,
 		"a: &x {c: 1}\nb: {c: 2, <<: *x}": `overrides key "c"`,
@@ -92,10 +84,19 @@ func TestYAMLNamesOtherEncodings(t *testing.T) {
 	}
 }
 
-func TestYAMLExplainsCommentInJSON(t *testing.T) {
-	_, err := YAML([]byte("// exported\n{\n  \"a\": \"b\"\n}\n"))
-	if err == nil || !strings.HasPrefix(err.Error(), "line 1: ") || !strings.Contains(err.Error(), "comment") {
-		t.Errorf("got %v, want an error about a comment on line 1", err)
+func TestYAMLReportsTheParsersError(t *testing.T) {
+	const advice = "; if a value has punctuation, quote it, and indent with spaces, not tabs"
+	for input, want := range map[string]string{
+		"a:\n\tb: c":         "line 3: found character that cannot start any token",
+		"a: b ? c : d":       "line 2: mapping values are not allowed in this context",
+		"a: !has(b) && c":    "line 2: did not find expected alphabetic or numeric character",
+		"a: [*.example.com]": "line 2: did not find expected alphabetic or numeric character",
+		"a: *all":            "unknown anchor 'all' referenced",
+	} {
+		_, err := YAML([]byte("kind: Test\n" + input + "\n"))
+		if diff := cmp.Diff("invalid YAML: "+want+advice, fmt.Sprint(err)); diff != "" {
+			t.Errorf("%q (-want +got):\n%s", input, diff)
+		}
 	}
 }
 
@@ -107,7 +108,6 @@ func TestCodeFenceIsNamed(t *testing.T) {
 		"~~~\n{\"a\":1}\n~~~\n":                  "line 1: ", // valid YAML: one long string
 		"Save this file\n```yaml\na: b\n```\n":   "line 2: ",
 		"Note: save as: x\n```yaml\na: b\n```\n": "line 2: ",
-		"Step 1:\n  ```yaml\n  a: b\n  ```\n":    "line 2: ",
 		"a: |\n  ```\n  b\n  ```\nc: [\n":        "", // these fences are part of a value
 	} {
 		_, err := YAML([]byte(input))

@@ -81,7 +81,7 @@ retention: {pending: 2h}
 func TestReadErrors(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ content, want string }{
-		"not YAML": {"a: b: c", "line 1: invalid YAML: mapping values are not allowed in this context; if the value is text, quote it"},
+		"not YAML": {"a: b: c", "invalid YAML: mapping values are not allowed in this context; if a value has punctuation, quote it, and indent with spaces, not tabs"},
 		"a list":   {"[]", "the file must be a mapping with apiVersion and kind"},
 		"unknown and duplicate fields": {
 			header + "signer: []\nsigners:\n- authority: a\n  authority: b\n  maxduration: 1h\nkind: x\n",
