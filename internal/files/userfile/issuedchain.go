@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/smallstep/pkcs7"
@@ -17,8 +16,6 @@ import (
 
 // maxIssuedBytes bounds the work of the BER parser.
 const maxIssuedBytes = 64 << 10
-
-var textAroundBlock = regexp.MustCompile(`(\w|-----)[ \t]+\[?(-----BEGIN )|(-----)(\])`)
 
 // IssuedCertificates returns the certificates in what a CA sends back for a CSR: certificates or PKCS #7 bundles, in
 // PEM, DER or bare base64, also inside a JSON reply. It goes by the content, because some CAs label a bundle as a certificate.
@@ -40,8 +37,7 @@ func IssuedCertificates(content []byte) (certificates []*x509.Certificate, _ err
 	if trimmed := strings.TrimSpace(text); strings.HasPrefix(trimmed, "{") || json.Valid([]byte(trimmed)) {
 		return certificatesInJSON(trimmed)
 	}
-	// In the tables of some tools, a block starts after a column heading or after the previous block.
-	blocks, err := decodePEM([]byte(textAroundBlock.ReplaceAllString(text, "$1$3\n$2$4")))
+	blocks, err := decodePEM(content)
 	if err != nil {
 		return nil, err
 	}

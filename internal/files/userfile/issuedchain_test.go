@@ -30,6 +30,7 @@ func TestIssuedCertificates(t *testing.T) {
 	}
 	for name, content := range map[string][]byte{
 		"PEM":              content,
+		"PEM with a tab":   bytes.ReplaceAll(content, []byte("-----\n-----"), []byte("-----\t-----")),
 		"DER":              slices.Concat(chain[1].Raw, chain[0].Raw),
 		"PKCS #7":          bundle("PEM"),
 		"binary PKCS #7":   bundle("DER"),
@@ -52,6 +53,7 @@ func TestIssuedCertificates(t *testing.T) {
 	}
 	for want, content := range map[string][]byte{
 		"no PEM certificate found":   nil,
+		"without a valid -----BEGIN": slices.Concat([]byte("Key  Value\nca_chain  ["), EncodeCertificates(chain...)),
 		"neither a certificate":      chain[0].Raw[:200],
 		"at most 64 KiB":             bytes.Repeat([]byte{0x30, 0x80}, 40<<10),
 		"bundle has no certificate":  offlineroot.OpenSSL(t, nil, "crl2pkcs7", "-nocrl"),

@@ -151,7 +151,7 @@ openssl ca -batch -rand_serial -cert root.crt -keyfile root.key -in ca.csr`)
 	issued, rootPEM := strings.TrimSpace(string(readFile(t, dir, "extended.crt"))), strings.TrimSpace(string(readFile(t, dir, "root.crt")))
 	reply, err := json.MarshalIndent(map[string][]string{"ca_chain": {issued, rootPEM}, "serial": {"1234"}}, "", "  ")
 	require.NoError(t, err)
-	for _, content := range []string{string(reply), issued + "\t" + rootPEM, "Key  Value\nca_chain    [" + issued + " " + rootPEM + "]\n"} {
+	for _, content := range []string{string(reply), issued + "\t" + rootPEM} {
 		s.succeeds(t, "ca import corp "+writeFile(t, []byte(content)), "Imported")
 	}
 }
