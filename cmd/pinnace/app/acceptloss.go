@@ -30,7 +30,7 @@ func newAcceptLoss() *cobra.Command {
 		Short: "Go on without a lost database or lost CA keys",
 		Long: `Let a server go on although its database or a CA key is missing or was exchanged.
 Until then, a standalone server does not start, and an aggregated one suspends
-the affected CAs. If you have a backup, use "pinnace restore" instead.
+the affected CAs. If you have a backup, use "{program} restore" instead.
 
 With --database, the CA keys use the present database, which lacks their
 revocations: every certificate that was revoked is valid again. With --keys, a
@@ -40,8 +40,8 @@ revocations of that key.
 
 For a data directory, stop the server first. The command applies once, to the
 next startup. With --service, running replicas apply it within seconds.`,
-		Example: `  pinnace accept-loss --database --data-dir=./data
-  pinnace accept-loss --keys --service=pinnace-system/pinnace`,
+		Example: `  {program} accept-loss --database --data-dir=./data
+  {program} accept-loss --keys --service={program}-system/{program}`,
 		Args: o.validate,
 		RunE: o.run,
 	}

@@ -44,7 +44,7 @@ func newACMEList(o Options) *cobra.Command {
 		Long: `List the ACME accounts, with one line for each, and the credentials that have none.
 STATE is Active, or Suspended or Withdrawn with every reason. Secrets are not shown.
 "certificate list --acme" shows their certificates.`,
-		Example: "  pinnace acme list",
+		Example: "  {program} acme list",
 		Args:    noArgs,
 	}, 0, listACME)
 }
@@ -113,7 +113,7 @@ func newACMEWithdraw(o Options) *cobra.Command {
 		Short: "End a credential and its accounts, or one account",
 		Long: `Delete a credential and its accounts, or deactivate one account. This cannot be
 undone. Their certificates stay valid unless you add --revoke, which also works later.`,
-		Example: "  pinnace acme withdraw x7k2m9qv4dbc --revoke",
+		Example: "  {program} acme withdraw x7k2m9qv4dbc --revoke",
 		Args:    oneArg,
 	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
 		pki, err := c.pki(ctx)

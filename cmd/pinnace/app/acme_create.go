@@ -53,9 +53,9 @@ name in the domain, an IP address, or a network such as 10.0.0.0/8.
 Each certificate is requested and approved as you, with your present groups. The
 credential is suspended if you lose the permission to approve for the signer, or
 one of your logins is revoked.`,
-		Example: `  pinnace acme create web.example.test --client=caddy
+		Example: `  {program} acme create web.example.test --client=caddy
 
-  pinnace acme create .svc.example.test --client=cert-manager --reusable`,
+  {program} acme create .svc.example.test --client=cert-manager --reusable`,
 		Args: someArgs,
 	}, 0, f.run)
 	flags := command.Flags()

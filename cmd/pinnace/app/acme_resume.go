@@ -39,7 +39,7 @@ If you name a credential, you become its creator, after a trial request.
 --all keeps every creator, and lifts one cause: a restore, or else the revocation
 of your own logins. It names the credentials that stay suspended. A credential
 that a restore has left Disputed must be named.`,
-		Example: "  pinnace acme resume x7k2m9qv4dbc\n\n  pinnace acme resume --all",
+		Example: "  {program} acme resume x7k2m9qv4dbc\n\n  {program} acme resume --all",
 		Args: func(_ *cobra.Command, args []string) error {
 			if all == (len(args) > 0) || slices.Contains(args, "") {
 				return usageError{errors.New("either ID or --all is required")}

@@ -40,7 +40,7 @@ Its accounts keep working, and certificates that they already have stay valid.
 A certificate with a name that you remove can no longer be renewed.
 
 You become the credential's creator, and need the same permissions.`,
-		Example: "  pinnace acme update x7k2m9qv4dbc web.example.test shop.example.test --client=certbot",
+		Example: "  {program} acme update x7k2m9qv4dbc web.example.test shop.example.test --client=certbot",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) < 2 || args[0] == "" {
 				return usageError{errors.New("ID and at least one NAME are required")}

@@ -16,7 +16,7 @@ func newAuditPolicy() *cobra.Command {
 		Use:     "audit-policy",
 		Short:   "Print the default audit policy",
 		Long:    "Print the audit policy that applies when --audit-policy-file is not set.",
-		Example: "  pinnace audit-policy > policy.yaml",
+		Example: "  {program} audit-policy > policy.yaml",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprint(cmd.OutOrStdout(), server.DefaultAuditPolicy())

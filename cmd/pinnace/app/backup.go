@@ -45,9 +45,9 @@ objects in etcd, and the Secrets that hold its keys. It runs a temporary pod in
 the installation's namespace.
 
 The archive is not encrypted. Anyone who can read it can issue certificates.`,
-		Example: `  pinnace backup pinnace.tar.gz --data-dir=./data
-  pinnace backup pinnace.tar.gz --service=pinnace-system/pinnace
-  (umask 077; set -C; kubectl exec pinnace-0 -- /pinnace backup - > new.tar.gz)`,
+		Example: `  {program} backup {program}.tar.gz --data-dir=./data
+  {program} backup {program}.tar.gz --service={program}-system/{program}
+  (umask 077; set -C; kubectl exec {program}-0 -- /{program} backup - > new.tar.gz)`,
 		Args: o.validate,
 		RunE: o.run,
 	}

@@ -34,7 +34,7 @@ type installationFlags struct {
 }
 
 func (f *installationFlags) add(flags *pflag.FlagSet) {
-	flags.StringVar(&f.service, "service", "", "Work on the aggregated installation behind this Service, such as "+options.DefaultService+", instead of a data directory.")
+	flags.StringVar(&f.service, "service", "", "Work on the aggregated installation behind this Service, such as {program}-system/{program}, instead of a data directory.")
 	flags.StringVar(&f.kubeconfig, "kubeconfig", "", "With --service: kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
 	flags.StringVar(&f.context, "context", "", "With --service: the kubeconfig context to use.")
 	durationFlag(flags, &f.timeout, "timeout", 5*time.Minute, "With --service: how long to wait for each step. 0 waits without limit.")
@@ -177,10 +177,10 @@ func newBackupHelper(o Options) *cobra.Command {
 		Use:    recovery.HelperCommand + " ACTION -- SERVER_ARGS...",
 		Hidden: true,
 		Short:  "Run a step of a backup or restore inside the cluster",
-		Long: `Run a step of "pinnace backup --service" or "pinnace restore --service" in a pod
+		Long: `Run a step of "{program} backup --service" or "{program} restore --service" in a pod
 that has the server's volumes. Only the action scheduled-backup is meant for
 your own manifests: it writes one verified archive, and deletes old ones.`,
-		Example: "  pinnace backup-helper scheduled-backup --backup-dir=/backups -- aggregated ...",
+		Example: "  {program} backup-helper scheduled-backup --backup-dir=/backups -- aggregated ...",
 		Args:    someArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if helper.Keep < 0 {

@@ -17,7 +17,7 @@ func newBumpRevision() *cobra.Command {
 		Aliases: []string{"renumber"},
 		Short:   "Bump the etcd revision of a restored data directory",
 		Long: `Bump the etcd revision of a data directory that was restored from a file copy or
-a volume snapshot. Run it before you start the server. "pinnace restore" bumps
+a volume snapshot. Run it before you start the server. "{program} restore" bumps
 the revision itself.
 
 Clients that watch remember the last resourceVersion they saw. Restored data has
@@ -28,8 +28,8 @@ system clock must be correct.
 The data lacks everything that happened after the copy. The command therefore
 removes all enrollment and bootstrap tokens, and the server gets a new
 admin.kubeconfig. Other client certificates can neither log in nor renew until
-you run "pinnace certificate resume-renewals".`,
-		Example: "  pinnace bump-revision --data-dir=./data",
+you run "{program} certificate resume-renewals".`,
+		Example: "  {program} bump-revision --data-dir=./data",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			revision, err := server.Renumber(cmd.Context(), dataDir)

@@ -38,7 +38,7 @@ func newCAList(o Options) *cobra.Command {
 		Long: `List the CAs, with one line for each key. During a rotation, a Pending key is
 trusted but does not sign yet, and a Retiring key is trusted but no longer signs.
 UNTIL is when a key leaves that phase.`,
-		Example: "  pinnace ca list",
+		Example: "  {program} ca list",
 		Args:    noArgs,
 	}, 0, func(ctx context.Context, c *clientCommand, _ []string) error {
 		authorities, err := c.authorities(ctx)

@@ -33,7 +33,7 @@ func newCABundle(o Options) *cobra.Command {
 		Short: "Print the roots of a signer or a CA",
 		Long: `Print the roots that clients must trust, as PEM. During a rotation there are
 several. A name with a slash is a signer; the default is pinnace.dev/serving.` + perKeyHelp,
-		Example: "  pinnace ca bundle example.com/device > ca.crt\n\n  pinnace ca bundle example.com/device --output-dir=roots",
+		Example: "  {program} ca bundle example.com/device > ca.crt\n\n  {program} ca bundle example.com/device --output-dir=roots",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return nil
@@ -66,10 +66,10 @@ func newCACRL(o Options) *cobra.Command {
 		Long: `Print a CA's certificate revocation lists (CRLs) as PEM, one for each key that
 can have issued certificates. If the CA is an intermediate, nginx and Node.js
 also need the CRL of each CA above it.` + perKeyHelp,
-		Example: `  pinnace ca crl pinnace-serving > ca.crl
+		Example: `  {program} ca crl pinnace-serving > ca.crl
   openssl verify -crl_check -CRLfile ca.crl -CAfile web-ca.crt web.crt
 
-  pinnace ca crl pinnace-serving --output-dir=crls`,
+  {program} ca crl pinnace-serving --output-dir=crls`,
 		Args: oneArg,
 	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
 		authorities, err := c.authorities(ctx)

@@ -36,7 +36,7 @@ root sign it as a CA certificate, and then run "ca import". Until then, nothing
 changes. If the CA has an externalKey, the CSR is for that key instead.
 
 Running the command again prints a CSR for the same key, until it is imported.`,
-		Example: `  pinnace ca csr pinnace-serving --subject='CN=Example Issuing CA 1,O=Example' > ca.csr`,
+		Example: `  {program} ca csr pinnace-serving --subject='CN=Example Issuing CA 1,O=Example' > ca.csr`,
 		Args:    oneArg,
 	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		authorities, err := c.authorities(ctx)
@@ -78,7 +78,7 @@ standard input. The key must first sign a trial certificate for each signer.
 The server publishes the root and the key's CRL, and signs with the key after
 --publish-for. The previous key stays trusted until its certificates expire.
 While the key is pending, running the command again changes that wait.`,
-		Example: "  pinnace ca import pinnace-serving issuing.crt root.crt\n\n  pinnace ca import pinnace-serving chain.p7b --publish-for=0s",
+		Example: "  {program} ca import pinnace-serving issuing.crt root.crt\n\n  {program} ca import pinnace-serving chain.p7b --publish-for=0s",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) < 2 || slices.Contains(args, "") {
 				return usageError{errors.New("NAME and at least one FILE are required")}

@@ -39,8 +39,8 @@ suspended and listed, until you delete them or run "webhook confirm".
 
 The command waits until no replica trusts the previous keys, and prints what must
 be reissued. It fails if something that it cannot change still trusts them.`,
-		Example: `  pinnace ca replace pinnace-serving
-  pinnace ca replace --all`,
+		Example: `  {program} ca replace pinnace-serving
+  {program} ca replace --all`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if all == (len(args) > 0) || slices.Contains(args, "") {
 				return usageError{errors.New("either NAME or --all is required")}

@@ -29,8 +29,8 @@ names what it would cut off: each valid certificate that has not been renewed,
 pods whose certificates may still be valid, and machines that may not have
 the new root of the server or its ACME listener. --dry-run shows the same, and
 how many machines have moved. It fails where the real command would.`,
-		Example: `  pinnace ca retire pinnace-serving --dry-run
-  pinnace ca retire pinnace-serving`,
+		Example: `  {program} ca retire pinnace-serving --dry-run
+  {program} ca retire pinnace-serving`,
 		Args: oneArg,
 	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		authorities, err := c.reconnectingAuthorities(ctx)

@@ -33,7 +33,7 @@ signers' maxDuration has passed. Clients must get the new root before it signs.
 The command waits until the root is published, and prints the schedule. While
 the new key is pending, running it again only changes --publish-for. If a key
 has leaked, use "ca replace" instead.`,
-		Example: "  pinnace ca rotate pinnace-serving --publish-for=7d",
+		Example: "  {program} ca rotate pinnace-serving --publish-for=7d",
 		Args:    oneArg,
 	}, authorityTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		authorities, err := c.reconnectingAuthorities(ctx)

@@ -31,7 +31,7 @@ func newCertificateApprove(o Options) *cobra.Command {
 		Use:     "approve NAME...",
 		Short:   "Approve CSRs",
 		Long:    "Approve CSRs." + decisionHelp,
-		Example: "  pinnace certificate approve web --dry-run\n\n  pinnace certificate approve web",
+		Example: "  {program} certificate approve web --dry-run\n\n  {program} certificate approve web",
 	})
 }
 
@@ -40,7 +40,7 @@ func newCertificateDeny(o Options) *cobra.Command {
 		Use:     "deny NAME...",
 		Short:   "Deny CSRs",
 		Long:    "Deny CSRs. The requester sees the message." + decisionHelp,
-		Example: `  pinnace certificate deny web --message="use a name under example.test"`,
+		Example: `  {program} certificate deny web --message="use a name under example.test"`,
 	})
 }
 

@@ -59,9 +59,9 @@ or the token that it came from, and RENEWED-BY follows those records.
 
 The table shows up to three alternative names. JSON output has the whole
 records, in the order of their names, each with an added field "state".`,
-		Example: `  pinnace certificate list --since=7d
+		Example: `  {program} certificate list --since=7d
 
-  pinnace certificate list --state=valid --expires-within=30d --not-renewed --signer=pinnace.dev/serving`,
+  {program} certificate list --state=valid --expires-within=30d --not-renewed --signer=pinnace.dev/serving`,
 		Args: noArgs,
 	}, 0, f.run)
 	flags := command.Flags()

@@ -64,10 +64,10 @@ If its root is retired before any run has seen the revocation, only a user who
 may read records still sees it. If the revocation cannot be checked, the command
 fails.`,
 		Example: `  # From a timer or cron
-  pinnace certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
+  {program} certificate renew /etc/nginx/tls/web --reload-command="nginx -s reload"
 
   # As a service
-  pinnace certificate renew web db --watch --approve`,
+  {program} certificate renew web db --watch --approve`,
 		Args:              someArgs,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, f.run)

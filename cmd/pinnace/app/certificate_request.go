@@ -42,14 +42,14 @@ the certificate at once, without a CSR. Otherwise the command submits a CSR and
 waits. If the wait is interrupted, run the same command again to resume it.
 
 In a cluster, the CSR for a kubernetes.io signer goes to certificates.k8s.io,
-and any other to the group that Pinnace serves.`,
-		Example: `  pinnace certificate request web --dns=web.example.test --approve
+and any other to the group that {Program} serves.`,
+		Example: `  {program} certificate request web --dns=web.example.test --approve
 
   # Submit a request from openssl, keytool or certreq
-  pinnace certificate request tomcat --csr=tomcat.csr
+  {program} certificate request tomcat --csr=tomcat.csr
 
   # Get a client certificate from your own signer
-  pinnace certificate request kiosk --common-name=kiosk7 --signer=example.com/device`,
+  {program} certificate request kiosk --common-name=kiosk7 --signer=example.com/device`,
 		Args: oneArg,
 	}, approvalTimeout, f.run)
 	flags := command.Flags()

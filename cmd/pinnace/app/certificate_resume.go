@@ -31,7 +31,7 @@ of admin.kubeconfig stay refused: use the one in the data directory.
 
 First repeat the revocations that were made after the backup. Otherwise whoever
 has the key of such a certificate can use and renew it again.`,
-		Example: "  pinnace certificate resume-renewals",
+		Example: "  {program} certificate resume-renewals",
 		Args:    noArgs,
 	}, time.Minute, resumeRenewals)
 }

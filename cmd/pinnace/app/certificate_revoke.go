@@ -65,11 +65,11 @@ For a login, the command counts the certificates that its user has requested or
 enrolled, which stay valid.
 
 To find a user's certificates, run "certificate list --common-name=USER".`,
-		Example: `  pinnace certificate revoke ada.kubeconfig --reason=keyCompromise
+		Example: `  {program} certificate revoke ada.kubeconfig --reason=keyCompromise
 
-  pinnace certificate revoke web.example.test
+  {program} certificate revoke web.example.test
 
-  pinnace certificate revoke "$(openssl x509 -in web.crt -noout -serial)"`,
+  {program} certificate revoke "$(openssl x509 -in web.crt -noout -serial)"`,
 		Args:              oneArg,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, 0, f.run)

@@ -23,7 +23,7 @@ no server, and does not read the CA files that the configuration names. Use
 the version of the server that will read the file.
 
 FILE can be - for standard input.`,
-		Example: "  pinnace check-signers signers.yaml",
+		Example: "  {program} check-signers signers.yaml",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 || args[0] == "" {
 				return usageError{errors.New("name one signers file, or - for standard input")}

@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
@@ -63,9 +62,6 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		return nil, err
 	}
 	root, storesNothing := newCommands(o), o.StoresNothing()
-	// Replace the program name in help texts, but keep the pinnace.dev domain and the CA names.
-	rename := strings.NewReplacer("pinnace.dev", "pinnace.dev", "pinnace-serving", "pinnace-serving", "pinnace-client", "pinnace-client",
-		"pinnace-peer", "pinnace-peer", "pinnace", o.Name, "Pinnace", o.Name, dataDirEnv, dataDirEnvOf(o.Name)).Replace
 	visitCommands(root, func(cmd *cobra.Command) {
 		if o.OmitBuiltinAPIs {
 			hideBuiltinAPIFlags(cmd)
@@ -73,15 +69,9 @@ func newCustomRoot(o Options) (*cobra.Command, error) {
 		if storesNothing {
 			adaptToNoStorage(cmd, o.Name)
 		}
-		cmd.Short, cmd.Long, cmd.Example = rename(cmd.Short), rename(cmd.Long), rename(cmd.Example)
-		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-			if !slices.Contains(flag.Annotations[sectionAnnotation], options.SetupSection) {
-				flag.Usage = rename(flag.Usage)
-			}
-		})
 		setLocalDataDir(cmd.Flags(), o.Name, defaults.DataDir)
 	})
-	root.Use, root.Version = o.Name, o.Version
+	root.Version = o.Version
 	root.Short, root.Long = cmp.Or(o.Description, "A Kubernetes API server"), ""
 	return root, nil
 }
@@ -112,7 +102,7 @@ func hideBuiltinAPIFlags(cmd *cobra.Command) {
 		}
 	}
 	if len(examples) == 0 {
-		examples = []string{"  " + cmd.CommandPath() + " --data-dir=/var/lib/pinnace"}
+		examples = []string{"  " + cmd.CommandPath() + " --data-dir=/var/lib/" + cmd.Root().Name()}
 	}
-	cmd.Long, cmd.Example = strings.TrimSuffix(cmd.Long, groupSuffixHelp), strings.Join(examples, "\n\n")
+	cmd.Example = strings.Join(examples, "\n\n")
 }

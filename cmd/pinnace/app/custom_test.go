@@ -6,9 +6,12 @@ package app
 import (
 	"context"
 	"io"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
@@ -57,5 +60,27 @@ func TestInvalidOptions(t *testing.T) {
 			t.Errorf("%s: exit code is %d, want %d", want, code, exitFailure)
 		}
 		checkOutput(t, "output", out.String(), `^error: invalid app.Options: `+want)
+	}
+}
+
+func TestCustomServerHelpHasItsName(t *testing.T) {
+	t.Parallel()
+	// These names are the same in every server.
+	fixed := regexp.MustCompile(`pinnace\.dev|pinnace-(serving|client|peer)|CA "pinnace"|PINNACE_TOKEN`)
+	other := regexp.MustCompile(`(?i).*(pinnace|\{program\}).*`)
+	for _, o := range []Options{{Name: "fleet"}, {Name: "fleet", OmitBuiltinAPIs: true, Groups: registry.Groups()[:1]}} {
+		root, err := newCustomRoot(o)
+		require.NoError(t, err)
+		visitCommands(root, func(cmd *cobra.Command) {
+			texts := []string{cmd.Short, cmd.Long, cmd.Example}
+			cmd.Flags().VisitAll(func(flag *pflag.Flag) { texts = append(texts, flag.Usage) })
+			help := strings.Join(texts, "\n")
+			for _, line := range other.FindAllString(fixed.ReplaceAllString(help, ""), -1) {
+				t.Errorf("%s: write the program's name as {program} or {Program} in: %s", cmd.CommandPath(), line)
+			}
+			if want := `Replacing the CA "pinnace"`; cmd.CommandPath() == "fleet ca replace" && !strings.Contains(help, want) {
+				t.Errorf("%s: the help lacks %q:\n%s", cmd.CommandPath(), want, help)
+			}
+		})
 	}
 }

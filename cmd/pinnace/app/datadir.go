@@ -23,14 +23,17 @@ func localDataDirFlag(flags *pflag.FlagSet, dir *string) {
 	if preset, err := options.NewStandalone(); err == nil {
 		serverDefault = preset.DataDir
 	}
-	flags.StringVar(dir, "data-dir", cmp.Or(os.Getenv(dataDirEnv), serverDefault),
-		"The server's data directory. $"+dataDirEnv+" overrides the default.")
+	flags.StringVar(dir, "data-dir", cmp.Or(os.Getenv(dataDirEnv), serverDefault), localDataDirUsage(dataDirEnv))
 	flags.Lookup("data-dir").Annotations = map[string][]string{localDataDirAnnotation: {"true"}}
+}
+
+func localDataDirUsage(env string) string {
+	return "The server's data directory. $" + env + " overrides the default."
 }
 
 // defaultLocalDataDir returns the data directory that a standalone server on this machine uses by default, or "".
 func defaultLocalDataDir(o Options) string {
-	if dir := os.Getenv(dataDirEnvOf(cmp.Or(o.Name, "pinnace"))); dir != "" {
+	if dir := os.Getenv(dataDirEnvOf(programName(o))); dir != "" {
 		return dir
 	}
 	defaults, err := customDefaults(options.NewStandalone, o)
@@ -50,6 +53,7 @@ func dataDirEnvOf(name string) string {
 // setLocalDataDir changes the default of --data-dir for a custom server. It affects only flags added by localDataDirFlag.
 func setLocalDataDir(flags *pflag.FlagSet, name, serverDefault string) {
 	if flag := flags.Lookup("data-dir"); flag != nil && flag.Annotations[localDataDirAnnotation] != nil {
+		flag.Usage = localDataDirUsage(dataDirEnvOf(name))
 		flag.DefValue = cmp.Or(os.Getenv(dataDirEnvOf(name)), serverDefault)
 		_ = flag.Value.Set(flag.DefValue) // a string flag accepts any value
 	}

@@ -49,8 +49,8 @@ other than cluster administrators need these permissions:
     list    apiservices.apiregistration.k8s.io, pods, CSRs, backup Jobs,
             namespaces, FlowSchemas, admission policies and their bindings,
             PodCertificateRequests, ClusterTrustBundles, StatefulSets,
-            NetworkPolicies, and Pinnace's resources, with any native copies
-    get     Pinnace's Service, Secrets and ConfigMaps, the backup CronJob
+            NetworkPolicies, and {Program}'s resources, with any native copies
+    get     {Program}'s Service, Secrets and ConfigMaps, the backup CronJob
             and its PersistentVolumeClaim, pods/proxy, namespaces, nodes, those
             copies, the EndpointSlice default/kubernetes, and the ConfigMap
             kube-system/extension-apiserver-authentication
@@ -58,7 +58,7 @@ other than cluster administrators need these permissions:
 
 The exit status is 0 if there are no problems, 1 if there are, and 2 for an
 invalid command line.`,
-		Example: "  pinnace doctor --kubeconfig=cluster.kubeconfig",
+		Example: "  {program} doctor --kubeconfig=cluster.kubeconfig",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			flags.findService = !cmd.Flags().Changed("service")

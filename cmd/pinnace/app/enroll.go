@@ -42,7 +42,7 @@ The token is sent only to a server that has the fingerprint, and is used up only
 when the certificate is issued. The command waits for an unavailable server until
 --timeout, and is safe to repeat. Afterwards "certificate renew" needs no
 kubeconfig either, unless the token has --self-renewal=false.`,
-		Example: `  pinnace certificate enroll web --token-file=token.txt --server=https://pki.example.test:7443 --fingerprint=sha256:3b9f...`,
+		Example: `  {program} certificate enroll web --token-file=token.txt --server=https://pki.example.test:7443 --fingerprint=sha256:3b9f...`,
 		Args:    oneArg,
 	}, enrollTimeout, func(ctx context.Context, c *clientCommand, args []string) (err error) {
 		request.Files, err = filesOf(args[0])
@@ -75,7 +75,7 @@ func newKubeconfigEnroll() *cobra.Command {
 		Long: `Get the client certificate of a token from "token create --login", which prints
 this command, and write a kubeconfig with it. FILE gets mode 0600, and is never
 overwritten. The token is handled as in "certificate enroll".`,
-		Example: `  pinnace kubeconfig enroll ada.kubeconfig --token-file=token.txt --server=https://pki.example.test:7443 --fingerprint=sha256:3b9f...`,
+		Example: `  {program} kubeconfig enroll ada.kubeconfig --token-file=token.txt --server=https://pki.example.test:7443 --fingerprint=sha256:3b9f...`,
 		Args:    oneArg,
 	}, enrollTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		if err := c.completeOptions(&user.Options); err != nil {

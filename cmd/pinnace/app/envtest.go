@@ -23,17 +23,17 @@ import (
 func newSetupEnvtest(o Options) *cobra.Command {
 	command := withEnvtestSetup(o, &cobra.Command{
 		Use:   "setup-envtest [-- SERVER-FLAGS]",
-		Short: "Print a directory for KUBEBUILDER_ASSETS, to run envtest suites on Pinnace",
+		Short: "Print a directory for KUBEBUILDER_ASSETS, to run envtest suites on {Program}",
 		Long: `Print a directory for KUBEBUILDER_ASSETS, and create it if necessary. With it,
-controller-runtime's envtest starts Pinnace instead of etcd and kube-apiserver.
+controller-runtime's envtest starts {Program} instead of etcd and kube-apiserver.
 
 As with those, no controller runs unless a flag asks. The server emulates the
 Kubernetes version in ENVTEST_K8S_VERSION, if that is set.
-Flags after -- are those of "pinnace standalone" and of kube-apiserver.`,
-		Example: `  KUBEBUILDER_ASSETS="$(pinnace setup-envtest)" go test -count=1 ./...
+Flags after -- are those of "{program} standalone" and of kube-apiserver.`,
+		Example: `  KUBEBUILDER_ASSETS="$({program} setup-envtest)" go test -count=1 ./...
 
   # With garbage collection, namespace deletion and the other controllers
-  KUBEBUILDER_ASSETS="$(pinnace setup-envtest --controllers='*')" go test -count=1 ./...`,
+  KUBEBUILDER_ASSETS="$({program} setup-envtest --controllers='*')" go test -count=1 ./...`,
 	})
 	command.AddCommand(newUseEnvtest(o, false))
 	return command
@@ -46,10 +46,10 @@ func newUseEnvtest(o Options, hidden bool) *cobra.Command {
 		Use:    "use [VERSION] [-- SERVER-FLAGS]",
 		Hidden: hidden,
 		Short:  "Print the same directory, with the arguments of a kubebuilder Makefile",
-		Long: `Do the same as "pinnace setup-envtest", with the arguments of controller-runtime's
+		Long: `Do the same as "{program} setup-envtest", with the arguments of controller-runtime's
 setup-envtest. The server emulates VERSION. If it cannot, the command fails,
 unless --emulated-version selects another.`,
-		Example: `  pinnace setup-envtest use 1.37 --bin-dir=bin -p path`,
+		Example: `  {program} setup-envtest use 1.37 --bin-dir=bin -p path`,
 	})
 	const ignored = "Has no effect: the result is always this program."
 	flags := command.Flags()
@@ -96,7 +96,7 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 	}}
 	var format string
 	flags := command.Flags()
-	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to pinnace in the user's cache directory.")
+	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to {program} in the user's cache directory.")
 	addStandInFlags(o, flags, &assets)
 	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", "env" for a shell command that exports it and a cache key, or "overview".`)
 	extra := flags.StringArray("server-flag", nil, serverFlagUsage)

@@ -27,7 +27,7 @@ func defaultBaseDir(o Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return filepath.Abs(filepath.Join(cache, cmp.Or(o.Name, "pinnace")))
+	return filepath.Abs(filepath.Join(cache, programName(o)))
 }
 
 func findPrograms(assets *standin.Assets) (err error) {

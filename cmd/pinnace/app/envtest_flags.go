@@ -21,8 +21,8 @@ import (
 // addStandInFlags defines the flags that the envtest and setup-envtest commands share.
 func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
 	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in KUBEBUILDER_ASSETS, or else in PATH.")
-	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to pinnace/kubeconfigs in the user's cache directory.")
-	flags.String("controllers", "", `Controllers to run, as for "pinnace standalone". The default is none, or all with simulated nodes or --aggregated.`)
+	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to {program}/kubeconfigs in the user's cache directory.")
+	flags.String("controllers", "", `Controllers to run, as for "{program} standalone". The default is none, or all with simulated nodes or --aggregated.`)
 	flags.String("emulated-version", "", "Serve the APIs and feature gates of this Kubernetes version, such as 1.35, whichever the suite requests. "+
 		"It can be the current version or one of the three before.")
 	if o.Name == "" || o.TestKinds != nil {
@@ -38,7 +38,7 @@ func addAggregatedFlags(flags *pflag.FlagSet) {
 		"With '*', they get pods in every namespace, also in those created later.")
 }
 
-const serverFlagUsage = `A flag of "pinnace standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`
+const serverFlagUsage = `A flag of "{program} standalone" or kube-apiserver, such as feature-gates=Name=true. Can be repeated.`
 
 // changedServerFlags returns those of the command's flags that the server has too, if the user has set them.
 func changedServerFlags(cmd *cobra.Command) (flags []string) {

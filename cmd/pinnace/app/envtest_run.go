@@ -34,8 +34,8 @@ func explainOutcome(outcome standin.Outcome) string {
 func newEnvtest(o Options) *cobra.Command {
 	command := withChildArgs(&cobra.Command{
 		Use:   "envtest [flags] -- COMMAND [ARGS]",
-		Short: "Run a project's envtest suites on Pinnace, with no file changed",
-		Long: `Run a command in which controller-runtime's envtest starts Pinnace instead of
+		Short: "Run a project's envtest suites on {Program}, with no file changed",
+		Long: `Run a command in which controller-runtime's envtest starts {Program} instead of
 etcd and kube-apiserver. As with those, no controller runs unless a flag asks.
 
 The server emulates the Kubernetes version in ENVTEST_K8S_VERSION, if that is in
@@ -44,10 +44,10 @@ unless --emulated-version selects another.
 
 Signals and the exit code pass through. While a server runs, --kubeconfig-dir
 has a kubeconfig for it, which is named after the test's directory.`,
-		Example: `  pinnace envtest -- make test
+		Example: `  {program} envtest -- make test
 
   # With garbage collection and namespace deletion
-  pinnace envtest --controllers=garbagecollector,namespace -- go test ./...`,
+  {program} envtest --controllers=garbagecollector,namespace -- go test ./...`,
 	})
 	var assets standin.Assets
 	flags := command.Flags()

@@ -29,8 +29,8 @@ func newEnvtestStandIn(o Options) *cobra.Command {
 		Hidden: true,
 		Short:  "Act as the etcd or kube-apiserver of an envtest suite",
 		Long: `Act as the etcd or kube-apiserver of an envtest suite, until the parent process
-exits. Only the scripts that "pinnace setup-envtest" writes run this command.`,
-		Example:            `  "$(pinnace setup-envtest)/kube-apiserver" --version`,
+exits. Only the scripts that "{program} setup-envtest" writes run this command.`,
+		Example:            `  "$({program} setup-envtest)/kube-apiserver" --version`,
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) < 2 || !slices.Contains([]string{standin.RoleEtcd, standin.RoleAPIServer, etcdrole.DatabaseRole}, args[0]) {

@@ -32,7 +32,7 @@ the first one creates a cluster.
 
 If $RECOVER_MEMBER_ID is the ID of this member and no other member has data, its
 data becomes a new cluster.`,
-		Example: "  kubectl logs pinnace-etcd-0 -n pinnace-system -c prepare",
+		Example: "  kubectl logs {program}-etcd-0 -n {program}-system -c prepare",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if config.Name == "" || config.DataDir == "" || config.TLS.TrustedCAFile == "" {

@@ -36,7 +36,7 @@ func newTokenResume(o Options) *cobra.Command {
 		Long: `Resume bootstrap tokens that are suspended because their creator's login was
 revoked. You become their creator. If a thief may have read a token, delete it
 instead. An enrollment token cannot be resumed: create another.`,
-		Example: "  pinnace token resume 07401b",
+		Example: "  {program} token resume 07401b",
 		Args:    someArgs,
 	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
 		client, err := c.connect(ctx)

@@ -4,6 +4,7 @@
 package app
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -29,6 +30,18 @@ const (
 	testGroup        = "Test Commands:"
 )
 
+// nameProgram fills in the placeholders in the help of all commands: {program} is the name of the binary, and {Program} the name to use
+// in a sentence. A custom server has its own.
+func nameProgram(root *cobra.Command, o Options) {
+	fill := strings.NewReplacer("{program}", programName(o), "{Program}", cmp.Or(o.Name, "Pinnace")).Replace
+	visitCommands(root, func(cmd *cobra.Command) {
+		cmd.Short, cmd.Long, cmd.Example = fill(cmd.Short), fill(cmd.Long), fill(cmd.Example)
+		cmd.Flags().VisitAll(func(flag *pflag.Flag) { flag.Usage = fill(flag.Usage) })
+	})
+}
+
+func programName(o Options) string { return cmp.Or(o.Name, "pinnace") }
+
 // addToGroup adds commands to root under a title. The help lists the groups in the order of their first use.
 func addToGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	if !root.ContainsGroup(title) {
@@ -42,14 +55,14 @@ func addToGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 
 // rootExample returns the examples of the root command. They use only commands that the server has.
 func rootExample(o Options) string {
-	examples := []string{"  # Run a server\n  pinnace standalone --data-dir=./data"}
+	examples := []string{"  # Run a server\n  {program} standalone --data-dir=./data"}
 	if !o.OmitBuiltinAPIs {
 		examples = append(examples, "  # Get a certificate from it\n"+
 			"  export KUBECONFIG=$PWD/data/admin.kubeconfig\n"+
-			"  pinnace certificate request web --dns=web.example.test --approve")
+			"  {program} certificate request web --dns=web.example.test --approve")
 	}
 	examples = append(examples, "  # Run a controller-runtime test suite\n"+
-		"  pinnace envtest -- make test")
+		"  {program} envtest -- make test")
 	return strings.Join(examples, "\n\n")
 }
 

@@ -34,7 +34,7 @@ func newKubeconfigAdmin() *cobra.Command {
 It contains a private key that grants full access. Do not share it. A file that
 it is redirected to gets mode 0600, but the output of kubectl exec or docker exec
 needs umask 077.`,
-		Example: "  (umask 077; kubectl exec pinnace-0 -- /pinnace kubeconfig admin > admin.kubeconfig)",
+		Example: "  (umask 077; kubectl exec {program}-0 -- /{program} kubeconfig admin > admin.kubeconfig)",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if u, err := url.Parse(server); server != "" && (err != nil || u.Scheme != "https" || u.Hostname() == "") {

@@ -43,7 +43,7 @@ If the wait is interrupted, run the same command again to resume it. Until then
 the key is kept in your cache directory.
 
 In a cluster, the CSR goes to certificates.k8s.io, whose certificates log in.`,
-		Example: "  pinnace kubeconfig create ada --group=dev --approve > ada.kubeconfig",
+		Example: "  {program} kubeconfig create ada --group=dev --approve > ada.kubeconfig",
 		Args:    oneArg,
 	}, approvalTimeout, func(ctx context.Context, c *clientCommand, args []string) error {
 		user.Name = args[0]

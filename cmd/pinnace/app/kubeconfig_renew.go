@@ -27,7 +27,7 @@ The command uses no other credentials than FILE. A certificate that renews itsel
 needs no approval. Otherwise its user must be allowed to request certificates,
 and the request needs approval like any other. A revoked or expired certificate
 cannot be renewed.`,
-		Example:           "  pinnace kubeconfig renew ~/.kube/config --watch",
+		Example:           "  {program} kubeconfig renew ~/.kube/config --watch",
 		Args:              oneArg,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}, approvalTimeout, func(ctx context.Context, c *clientCommand, args []string) error {

@@ -14,7 +14,7 @@ func adaptToNoStorage(cmd *cobra.Command, name string) {
 	switch run := cmd.RunE; cmd.Name() {
 	case "aggregated":
 		cmd.Long += "\n\nThis server stores nothing, so it needs no etcd and no volume."
-		cmd.Example = "  # Outside the cluster\n  pinnace aggregated --kubeconfig=cluster.kubeconfig"
+		cmd.Example = "  # Outside the cluster\n  " + name + " aggregated --kubeconfig=cluster.kubeconfig"
 	case "backup", "restore":
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("service") {

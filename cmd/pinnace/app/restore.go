@@ -27,7 +27,7 @@ func newRestore() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Restore a data directory or a cluster installation from a backup",
-		Long: `Restore the database, certificates and keys from an archive that "pinnace
+		Long: `Restore the database, certificates and keys from an archive that "{program}
 backup" or a schedule wrote. Use - for standard input. The archive is verified
 before any data is changed.
 
@@ -42,11 +42,11 @@ it is interrupted, the replicas wait until you run it again.
 What the replaced data has revoked or retired stays so, and its newer CA keys
 and certificate records are kept. RBAC is rolled back. If that data is lost, a
 standalone server gets a new admin.kubeconfig, and other client certificates can
-neither log in nor renew until you run "pinnace certificate resume-renewals".
+neither log in nor renew until you run "{program} certificate resume-renewals".
 To move a server without that, back it up once it has stopped, and pass --final.`,
-		Example: `  pinnace restore pinnace.tar.gz --data-dir=./data
-  pinnace restore pinnace.tar.gz --service=pinnace-system/pinnace --overwrite
-  pinnace restore pinnace.tar.gz --dry-run`,
+		Example: `  {program} restore {program}.tar.gz --data-dir=./data
+  {program} restore {program}.tar.gz --service={program}-system/{program} --overwrite
+  {program} restore {program}.tar.gz --dry-run`,
 		Args: o.validate,
 		RunE: o.run,
 	}

@@ -87,9 +87,9 @@ func printError(stderr io.Writer, err error) {
 
 func newCommands(o Options) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "pinnace",
+		Use:   programName(o),
 		Short: "An API server for CertificateSigningRequests and DaemonSets",
-		Long: `Pinnace is an etcd-backed Kubernetes API server for CertificateSigningRequests
+		Long: `{Program} is an etcd-backed Kubernetes API server for CertificateSigningRequests
 and DaemonSets. It runs as an extension API server in a cluster, standalone, or
 in Go tests in place of the kube-apiserver and etcd of envtest.
 
@@ -127,6 +127,7 @@ revokes certificates, also through enrollment tokens and ACME.`,
 	root.AddCommand(newVersion(o))
 	// Hidden commands, which other programs run.
 	root.AddCommand(newBackupHelper(o), newPrepareEtcdMember(), newUseEnvtest(o, true), newEnvtestStandIn(o))
+	nameProgram(root, o)
 	return root
 }
 

@@ -24,7 +24,7 @@ kubeconform and editors find misspelled fields and wrong types.
 
 The files are DIRECTORY/GROUP/KIND_VERSION.json, in lower case. Earlier ones
 are replaced, and other files are left alone.`,
-		Example: "  pinnace schemas ./schemas",
+		Example: "  {program} schemas ./schemas",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 || args[0] == "" {
 				return usageError{errors.New("name one directory for the schemas")}

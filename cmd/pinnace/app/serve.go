@@ -52,16 +52,16 @@ func newStandalone(o Options) *cobra.Command {
 On first startup the server creates <data-dir>/admin.kubeconfig, which has full
 access. All other users are authorized with RBAC.`,
 		example: `  # Serve on https://127.0.0.1:7443
-  pinnace standalone --data-dir=./data
+  {program} standalone --data-dir=./data
 
   # Store manifests that have privileged containers and CRDs
-  pinnace standalone --allow-privileged --enable-custom-resources
+  {program} standalone --allow-privileged --enable-custom-resources
 
   # Accept connections from other hosts
-  pinnace standalone --bind-address=0.0.0.0 --serving-names=ca.example.com
+  {program} standalone --bind-address=0.0.0.0 --serving-names=ca.example.com
 
   # Use custom signers and write an audit log
-  pinnace standalone --signers-config=signers.yaml --audit-log-path=audit.log`,
+  {program} standalone --signers-config=signers.yaml --audit-log-path=audit.log`,
 		commonFlags: []string{
 			"data-dir", "bind-address", "secure-port", "serving-names", "allow-privileged", "enable-custom-resources",
 			"signers-config", "token-auth-file", "client-ca-file", "authentication-config",
@@ -71,10 +71,11 @@ access. All other users are authorized with RBAC.`,
 	}.command()
 }
 
-const groupSuffixHelp = ` Without --api-group-suffix,
-Pinnace serves only the API groups that the cluster does not serve itself.`
-
 func newAggregated(o Options) *cobra.Command {
+	var groupSuffixHelp string
+	if !o.OmitBuiltinAPIs {
+		groupSuffixHelp = " Without --api-group-suffix,\n{Program} serves only the API groups that the cluster does not serve itself."
+	}
 	return serverCommand{
 		use:   "aggregated",
 		short: "Run as an extension API server behind kube-apiserver",
@@ -83,10 +84,10 @@ func newAggregated(o Options) *cobra.Command {
 Authentication and authorization are delegated to the cluster. Its namespaces,
 admission webhooks and admission policies apply.` + groupSuffixHelp,
 		example: `  # In a pod, serve certificates.pinnace.dev and apps.pinnace.dev
-  pinnace aggregated --api-group-suffix=pinnace.dev --data-dir=/var/lib/pinnace
+  {program} aggregated --api-group-suffix=pinnace.dev --data-dir=/var/lib/{program}
 
   # Outside the cluster, with external etcd
-  pinnace aggregated --api-group-suffix=pinnace.dev \
+  {program} aggregated --api-group-suffix=pinnace.dev \
     --kubeconfig=cluster.kubeconfig --etcd-servers=http://127.0.0.1:2379`,
 		commonFlags: []string{
 			"kubeconfig", "api-group-suffix", "service", "serving-secret", "data-dir", "etcd-servers", "bind-address", "secure-port",
@@ -115,6 +116,13 @@ func (c serverCommand) command() *cobra.Command {
 			_ = flags.SetAnnotation(flag.Name, sectionAnnotation, []string{section}) // fails only for an unknown flag
 		})
 		command.Flags().AddFlagSet(flags)
+	}
+	// Package options names Pinnace in the help of these flags.
+	placeholders := strings.NewReplacer(`"pinnace `, `"{program} `, "Pinnace", "{Program}")
+	for _, name := range []string{"audit-policy-file", "daemonset-exempt-webhooks", "signers-config"} {
+		if flag := command.Flags().Lookup(name); flag != nil {
+			flag.Usage = placeholders.Replace(flag.Usage)
+		}
 	}
 	command.SetHelpFunc(func(cmd *cobra.Command, _ []string) { printServerHelp(cmd, sets, c.commonFlags) })
 	command.RunE = func(cmd *cobra.Command, args []string) error {

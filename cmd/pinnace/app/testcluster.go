@@ -47,10 +47,10 @@ on stderr at the end.
 The command gets KUBECONFIG, and its signals and exit code pass through. When it
 ends, a summary explains what is not ready or has no pods. Without a command,
 print the path of the kubeconfig, and serve on loopback until interrupted.`,
-		Example: `  pinnace test-cluster -- helm install web ./chart --wait
+		Example: `  {program} test-cluster -- helm install web ./chart --wait
 
   # Keep the cluster's objects between runs
-  pinnace test-cluster --nodes=100 --data-dir=./cluster`,
+  {program} test-cluster --nodes=100 --data-dir=./cluster`,
 	})
 	var f testClusterFlags
 	flags := command.Flags()

@@ -35,7 +35,7 @@ func newTokenList(o Options) *cobra.Command {
 secrets are not shown. An enrollment token is Unused, Used or Expired, and is
 deleted an hour after it expires. SERIAL is the certificate that it yielded.
 A token that the server refuses is Suspended or Withdrawn, with the reason.`,
-		Example: "  pinnace token list",
+		Example: "  {program} token list",
 		Args:    noArgs,
 	}, 0, listTokens)
 }
@@ -116,7 +116,7 @@ func newTokenDelete(o Options) *cobra.Command {
 		Long: `Delete enrollment tokens or bootstrap tokens, so that they can no longer be used.
 A certificate that a token has yielded stays valid, and keeps renewing itself
 until it is revoked.`,
-		Example: "  pinnace token delete x7k2m9qv4d",
+		Example: "  {program} token delete x7k2m9qv4d",
 		Args:    someArgs,
 	}, 0, func(ctx context.Context, c *clientCommand, args []string) error {
 		client, err := c.connect(ctx)

@@ -49,13 +49,13 @@ signer would refuse the certificate, no token is created.
 The certificate then renews itself, without a kubeconfig or another approval,
 until it is revoked or expires. The command warns if a name already has a valid
 certificate. It passes --pem and the other flags for extra files to the machine.`,
-		Example: `  pinnace token create --dns=web.example.test --path=/etc/nginx/tls/web
+		Example: `  {program} token create --dns=web.example.test --path=/etc/nginx/tls/web
 
   # A TLS client certificate, which grants no login
-  pinnace token create --common-name=kiosk7 --usage=client-auth
+  {program} token create --common-name=kiosk7 --usage=client-auth
 
   # A kubeconfig
-  pinnace token create --login=ada --group=dev`,
+  {program} token create --login=ada --group=dev`,
 		Args: noArgs,
 	}, 0, f.run)
 	flags := command.Flags()

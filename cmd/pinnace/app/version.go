@@ -15,9 +15,9 @@ func newVersion(o Options) *cobra.Command {
 	var output string
 	command := &cobra.Command{
 		Use:     "version",
-		Short:   "Print the versions of Pinnace, Kubernetes and etcd in this binary",
-		Long:    "Print the versions of Pinnace, Kubernetes, etcd and Go in this binary.",
-		Example: "  pinnace version --output=json",
+		Short:   "Print the versions of {Program}, Kubernetes and etcd in this binary",
+		Long:    "Print the versions of {Program}, Kubernetes, etcd and Go in this binary.",
+		Example: "  {program} version --output=json",
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return printVersion(cmd, versions{Name: o.Name, Version: o.Version, Info: version.Get()}, output)

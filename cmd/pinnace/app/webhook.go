@@ -26,7 +26,7 @@ func newWebhookList(o Options) *cobra.Command {
 		Long: `List the webhooks of a standalone server. Replacing the CA "pinnace" suspends
 them all. A suspended webhook is not called, and its failure policy applies:
 with Fail, the requests that it matches are refused.`,
-		Example: "  pinnace webhook list",
+		Example: "  {program} webhook list",
 		Args:    noArgs,
 	}, 0, func(ctx context.Context, c *clientCommand, _ []string) error {
 		authorities, err := c.authorities(ctx)
@@ -52,7 +52,7 @@ func newWebhookConfirm(o Options) *cobra.Command {
 the server calls them again. OBJECT is from "webhook list". First compare the
 whole object with your manifest: a leaked key may have changed its address,
 caBundle or rules.`,
-		Example: "  pinnace webhook confirm validatingwebhookconfiguration/policy",
+		Example: "  {program} webhook confirm validatingwebhookconfiguration/policy",
 		Args:    someArgs,
 	}, 0, func(ctx context.Context, c *clientCommand, objects []string) error {
 		authorities, err := c.authorities(ctx)
