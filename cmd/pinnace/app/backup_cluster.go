@@ -36,6 +36,7 @@ type installationFlags struct {
 func (f *installationFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&f.service, "service", "", "Work on the aggregated installation behind this Service, such as {program}-system/{program}, instead of a data directory.")
 	flags.StringVar(&f.kubeconfig, "kubeconfig", "", "With --service: kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
+	markPaths(flags, "kubeconfig")
 	flags.StringVar(&f.context, "context", "", "With --service: the kubeconfig context to use.")
 	durationFlag(flags, &f.timeout, "timeout", 5*time.Minute, "With --service: how long to wait for each step. 0 waits without limit.")
 }
@@ -194,6 +195,7 @@ your own manifests: it writes one verified archive, and deletes old ones.`,
 	}
 	flags := command.Flags()
 	flags.StringVar(&helper.Dir, "backup-dir", "/backups", "Directory of the scheduled backups.")
+	markPaths(flags, "backup-dir")
 	flags.IntVar(&helper.Keep, "keep", 7, "How many scheduled backups to keep. 0 keeps all.")
 	flags.StringVar(&helper.Input, "input", "", "The parameter of the action.")
 	return command

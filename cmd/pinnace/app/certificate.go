@@ -42,6 +42,7 @@ func addKeyTypeFlag(flags *pflag.FlagSet, keyType *enrollment.KeyType) {
 func addKeyFlags(flags *pflag.FlagSet, key *enrollment.KeySource) {
 	flags.StringVar(&key.RequestFile, "csr", "", "Submit this PKCS #10 request, in PEM or DER form. No private key is needed.")
 	flags.StringVar(&key.KeyFile, "key", "", "Use this private key instead of NAME.key.")
+	markPaths(flags, "csr", "key")
 	flags.BoolVar(&key.New, "new-key", false, "Generate a new key, and replace NAME.key together with the certificate. The file keeps its permissions.")
 	addKeyTypeFlag(flags, &key.Type)
 }

@@ -39,6 +39,7 @@ func newClientCommand(o Options, cmd *cobra.Command, timeout time.Duration, run 
 	c := &clientCommand{Command: cmd}
 	connection := pflag.NewFlagSet("", pflag.ContinueOnError)
 	c.connection.AddFlags(connection)
+	markPaths(connection, "kubeconfig", "certificate-authority", "client-certificate", "client-key")
 	connection.VisitAll(func(flag *pflag.Flag) {
 		_ = connection.SetAnnotation(flag.Name, connectionAnnotation, []string{"true"})
 	})

@@ -25,6 +25,7 @@ func localDataDirFlag(flags *pflag.FlagSet, dir *string) {
 	}
 	flags.StringVar(dir, "data-dir", cmp.Or(os.Getenv(dataDirEnv), serverDefault), localDataDirUsage(dataDirEnv))
 	flags.Lookup("data-dir").Annotations = map[string][]string{localDataDirAnnotation: {"true"}}
+	markPaths(flags, "data-dir")
 }
 
 func localDataDirUsage(env string) string {

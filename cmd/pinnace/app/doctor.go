@@ -68,6 +68,7 @@ invalid command line.`,
 	set := command.Flags()
 	set.StringVar(&flags.kubeconfig, "kubeconfig", "",
 		"Kubeconfig of the cluster. Defaults to $KUBECONFIG or ~/.kube/config.")
+	markPaths(set, "kubeconfig")
 	set.StringVar(&flags.context, "context", "", "The kubeconfig context to use.")
 	set.StringVar(&flags.service, "service", flags.service,
 		"The server's --service, as namespace/name. If it is not set, the namespace is detected from the APIServices.")

@@ -116,6 +116,7 @@ func (f *enrollFlags) add(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&f.fingerprints, "fingerprint", nil, "The fingerprint of the server's root certificate, as sha256:HEX. Required. If there are several, one must match.")
 	flags.StringVar(&f.serverName, "tls-server-name", "", "The name to verify in the serving certificate. Defaults to the host in --server.")
 	flags.StringVar(&f.tokenFile, "token-file", "", "Read the token from this file, or with - from standard input. By default it is read from $"+tokenEnv+".")
+	markPaths(flags, "token-file")
 }
 
 func (f *enrollFlags) credentials(ctx context.Context, c *clientCommand) (credentials enrollment.Credentials, _ error) {

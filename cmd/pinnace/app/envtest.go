@@ -97,6 +97,7 @@ func withEnvtestSetup(o Options, command *cobra.Command) *cobra.Command {
 	var format string
 	flags := command.Flags()
 	flags.StringVar(&assets.BaseDir, "bin-dir", "", "Directory in which to create the stand-ins. Defaults to {program} in the user's cache directory.")
+	markPaths(flags, "bin-dir")
 	addStandInFlags(o, flags, &assets)
 	flags.StringVarP(&format, "print", "p", "path", `What to print: "path", "env" for a shell command that exports it and a cache key, or "overview".`)
 	extra := flags.StringArray("server-flag", nil, serverFlagUsage)

@@ -22,6 +22,7 @@ import (
 func addStandInFlags(o Options, flags *pflag.FlagSet, assets *standin.Assets) {
 	flags.StringVar(&assets.Kubectl, "kubectl-path", "", "The kubectl that tests run. Defaults to the one in KUBEBUILDER_ASSETS, or else in PATH.")
 	flags.String("kubeconfig-dir", "", "Directory for the kubeconfigs of running servers. Defaults to {program}/kubeconfigs in the user's cache directory.")
+	markPaths(flags, "kubectl-path", "kubeconfig-dir")
 	flags.String("controllers", "", `Controllers to run, as for "{program} standalone". The default is none, or all with simulated nodes or --aggregated.`)
 	flags.String("emulated-version", "", "Serve the APIs and feature gates of this Kubernetes version, such as 1.35, whichever the suite requests. "+
 		"It can be the current version or one of the three before.")
@@ -85,11 +86,12 @@ func checkServerFlags(o Options, args []string) (checked []string, err error) {
 	server := standin.NewAPIServer(defaults)
 	sets := server.Flags()
 	all := mergeFlags(sets)
+	markServerPaths(all)
 	err = all.ParseAll(args, func(flag *pflag.Flag, value string) (err error) {
 		if slices.Contains([]string{"bind-address", "cert-dir", "data-dir", "etcd-servers", "secure-port"}, flag.Name) {
 			return fmt.Errorf("--%s cannot be set, because envtest chooses it", flag.Name)
 		}
-		if flag.Value.Type() == "string" && pathFlag.MatchString(flag.Name) && value != "" && value != "-" {
+		if takesPath(flag) && value != "" && value != "-" {
 			if value, err = expandHome(value); err == nil {
 				value, err = filepath.Abs(value)
 			}

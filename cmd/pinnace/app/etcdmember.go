@@ -62,5 +62,6 @@ data becomes a new cluster.`,
 	flags.StringVar(&config.TLS.TrustedCAFile, "peer-trusted-ca-file", "", "The CA of the members' certificates.")
 	flags.StringVar(&config.TLS.CertFile, "peer-cert-file", "", "The certificate of this member, for server and client authentication.")
 	flags.StringVar(&config.TLS.KeyFile, "peer-key-file", "", "The key of that certificate.")
+	markPaths(flags, "etcd-data-dir", "peer-trusted-ca-file", "peer-cert-file", "peer-key-file")
 	return command
 }

@@ -8,14 +8,34 @@ import (
 	"fmt"
 	"os"
 	"os/user"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
-var pathFlag = regexp.MustCompile(`(file|kubeconfig|-dir|-path|-config)$|^(csr|key|certificate-authority|client-certificate|client-key)$`)
+// markPaths declares that the named flags take a path. It skips those that the set lacks, as a server's does in the other mode.
+func markPaths(flags *pflag.FlagSet, names ...string) {
+	for _, name := range names {
+		_ = cobra.MarkFlagFilename(flags, name)
+	}
+}
+
+// markServerPaths is markPaths for the flags of a server, most of which k8s.io/apiserver defines as plain strings.
+func markServerPaths(flags *pflag.FlagSet) {
+	markPaths(flags, strings.Fields(`admission-control-config-file audit-log-path audit-policy-file audit-webhook-config-file
+		authentication-config authentication-token-webhook-config-file authorization-config backup-dir cert-dir client-ca-file data-dir
+		debug-socket-path encryption-provider-config etcd-cafile etcd-certfile etcd-keyfile key-program-dir kubeconfig kubeconfig-dir
+		oidc-ca-file pod-login-kubeconfig proxy-client-cert-file proxy-client-key-file requestheader-client-ca-file
+		service-account-signing-key-file signers-config tls-cert-file tls-private-key-file token-auth-file tracing-config-file`)...)
+}
+
+// takesPath goes by cobra's annotations, so that a custom server can mark its own flags too.
+func takesPath(flag *pflag.Flag) bool {
+	_, file := flag.Annotations[cobra.BashCompFilenameExt]
+	_, dir := flag.Annotations[cobra.BashCompSubdirsInDir]
+	return (file || dir) && flag.Value.Type() == "string"
+}
 
 // expandHomeDirs makes all commands expand a leading ~ in their path flags and arguments. This is needed because shells do not
 // expand the ~ in --flag=~/x, and systemd and container runtimes never expand it.
@@ -23,7 +43,7 @@ func expandHomeDirs(root *cobra.Command) {
 	visitCommands(root, func(cmd *cobra.Command) {
 		for _, flags := range []*pflag.FlagSet{cmd.Flags(), cmd.PersistentFlags()} {
 			flags.VisitAll(func(flag *pflag.Flag) {
-				if _, done := flag.Value.(pathValue); !done && flag.Value.Type() == "string" && pathFlag.MatchString(flag.Name) {
+				if _, done := flag.Value.(pathValue); !done && takesPath(flag) {
 					flag.Value = pathValue{flag.Value}
 				}
 			})

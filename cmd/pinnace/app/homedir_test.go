@@ -4,11 +4,15 @@
 package app
 
 import (
+	"io"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
 func TestHomeDirIsExpanded(t *testing.T) {
@@ -35,15 +39,31 @@ func TestHomeDirIsExpanded(t *testing.T) {
 	}
 }
 
-func TestPathFlagsAreRecognized(t *testing.T) {
+func TestPathFlagsAreMarked(t *testing.T) {
 	t.Parallel()
+	name := regexp.MustCompile(`(file|kubeconfig|-dir|-path|-config)$|^(csr|key|certificate-authority|client-certificate|client-key)$`)
+	usage := regexp.MustCompile(`^(Path|File|Directory|PEM|CSV|Kubeconfig) `)
 	visitCommands(newCommands(Options{}), func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-			for _, start := range []string{"Path ", "File ", "Directory ", "PEM ", "CSV ", "Kubeconfig "} {
-				if strings.HasPrefix(flag.Usage, start) && flag.Value.Type() == "string" && !pathFlag.MatchString(flag.Name) {
-					t.Errorf("%s --%s seems to take a path; add it to pathFlag", cmd.CommandPath(), flag.Name)
-				}
+			if seems := name.MatchString(flag.Name) || usage.MatchString(flag.Usage); seems && flag.Value.Type() == "string" && !takesPath(flag) {
+				t.Errorf("%s --%s seems to take a path; pass it to markPaths", cmd.CommandPath(), flag.Name)
 			}
 		})
 	})
+}
+
+func TestCustomServerMarksItsPaths(t *testing.T) {
+	t.Setenv("HOME", "/home/ada")
+	var profile, seed string
+	root, err := newCustomRoot(Options{Name: "fleet", Setup: func(flags *pflag.FlagSet) OpenFunc {
+		flags.StringVar(&profile, "profile", "", "")
+		flags.StringVar(&seed, "seed", "", "")
+		require.NoError(t, cobra.MarkFlagFilename(flags, "seed"))
+		return nil
+	}})
+	require.NoError(t, err)
+	execute(t.Context(), root, strings.Fields("standalone --profile=~/a --seed=~/b --help"), io.Discard, io.Discard)
+	if profile != "~/a" || seed != "/home/ada/b" {
+		t.Errorf("got --profile=%s --seed=%s, want only the second expanded", profile, seed)
+	}
 }

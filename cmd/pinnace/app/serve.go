@@ -117,6 +117,7 @@ func (c serverCommand) command() *cobra.Command {
 		})
 		command.Flags().AddFlagSet(flags)
 	}
+	markServerPaths(command.Flags())
 	// Package options names Pinnace in the help of these flags.
 	placeholders := strings.NewReplacer(`"pinnace `, `"{program} `, "Pinnace", "{Program}")
 	for _, name := range []string{"audit-policy-file", "daemonset-exempt-webhooks", "signers-config"} {

@@ -56,6 +56,7 @@ print the path of the kubeconfig, and serve on loopback until interrupted.`,
 	flags := command.Flags()
 	flags.IntVar(&f.nodes, "nodes", 3, "Number of nodes. An existing cluster keeps its number unless you set this.")
 	flags.StringVar(&f.dataDir, "data-dir", "", "Directory that keeps the cluster between runs. It must be new, empty or a test cluster's. Defaults to a temporary one.")
+	markPaths(flags, "data-dir")
 	flags.BoolVar(&f.verbose, "verbose", false, "Print the logs, instead of writing them to server.log in the data directory.")
 	flags.BoolVar(&f.failOnAssumptions, "fail-on-assumptions", false,
 		"Exit with 1 if anything was assumed, such as a Job that did not run, even if the command succeeds.")

@@ -15,6 +15,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
@@ -38,6 +39,7 @@ func (e *Extras) AddFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&e.values.PEM, "pem", false, "Also write NAME.pem, with the certificate and the key, as HAProxy needs."+kept)
 	flags.StringVar(&e.values.PasswordFile, "pkcs12-password-file", "",
 		"Also write NAME.p12, a PKCS #12 keystore whose password is the first line of this file."+kept)
+	_ = cobra.MarkFlagFilename(flags, "pkcs12-password-file") // fails only for an unknown flag
 	flags.StringVar(&e.values.Alias, "pkcs12-alias", "",
 		"The alias of the key in NAME.p12. By default, the file keeps its alias, which Java shows as 1 in a new file.")
 	flags.BoolVar(&e.values.TrustStore, "truststore", false,
