@@ -24,7 +24,8 @@ ARG TARGETOS TARGETARCH
 ARG VERSION REVISION
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
     export GOOS=$TARGETOS GOARCH=$TARGETARCH && \
-    hack/build-release.sh /out/pinnace && hack/licenses.sh >/out/THIRD_PARTY_LICENSES && cp LICENSE /out
+    hack/build-release.sh /out/pinnace ./cmd/pinnace-image && \
+    hack/licenses.sh ./cmd/pinnace-image >/out/THIRD_PARTY_LICENSES && cp LICENSE /out
 
 # hack/image.sh passes a context that has these files already.
 FROM scratch AS prebuilt

@@ -43,8 +43,8 @@ context=$(mktemp -d "$PWD/bin/image.XXXXXX")
 trap 'rm -rf "$context"' EXIT
 echo "Building the image's binary for $GOOS/$GOARCH" >&2
 # These flags override any in GOFLAGS that would need a dynamic linker.
-hack/go-build.sh "$context/pinnace" ./cmd/pinnace -buildmode=exe -race=false "$@"
-hack/licenses.sh >"$context/THIRD_PARTY_LICENSES"
+hack/go-build.sh "$context/pinnace" ./cmd/pinnace-image -buildmode=exe -race=false "$@"
+hack/licenses.sh ./cmd/pinnace-image >"$context/THIRD_PARTY_LICENSES"
 cp Dockerfile LICENSE "$context"
 # The image's user must be able to read the files, whatever the umask.
 chmod u=rwX,go=rX "$context"/*

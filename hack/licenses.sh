@@ -4,6 +4,8 @@
 
 # Prints the licenses and notices of Go and of every module in the pinnace binary. GOOS and GOARCH select the platform.
 # It fails if a package has no license.
+#
+# Usage: hack/licenses.sh [PACKAGE]    The default is ./cmd/pinnace.
 
 source "$(dirname "$0")/lib.sh"
 shopt -s nullglob nocaseglob
@@ -18,7 +20,7 @@ echo 'The pinnace binary includes the following software.'
 print_file "Go $(go env GOVERSION)" "$(go list -buildvcs=false -f '{{.Module.Dir}}' golang.org/x/sys/cpu)/LICENSE"
 
 format='{{if and .Module (not .Module.Main)}}{{.Module.Path}}@{{.Module.Version}}|{{.Module.Dir}}|{{.Dir}}{{end}}'
-CGO_ENABLED=0 go list -buildvcs=false -deps -tags=grpcnotrace -f "$format" ./cmd/pinnace |
+CGO_ENABLED=0 go list -buildvcs=false -deps -tags=grpcnotrace -f "$format" "${1:-./cmd/pinnace}" |
   while IFS='|' read -r module root dir; do
     found=false
     # Code that a module has copied from elsewhere has its license in a subdirectory.

@@ -3,11 +3,12 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Exercises an installed binary in a temporary directory: checks its version, starts it in standalone mode, has it sign
-# an OpenSSL CSR, verifies the certificate and applies a DaemonSet. It then rolls that out in a test cluster.
+# an OpenSSL CSR, verifies the certificate and applies a DaemonSet. It then rolls that out in a test cluster, which the
+# binary of the image (--image) must refuse.
 
 source "$(dirname "$0")/lib.sh"
 
-usage='usage: hack/smoke-test.sh /ABSOLUTE/PATH/TO/pinnace EXPECTED_VERSION'
+usage='usage: hack/smoke-test.sh /ABSOLUTE/PATH/TO/pinnace EXPECTED_VERSION [--image]'
 pinnace=${1:?$usage} version=${2:?$usage}
 require kubectl openssl
 
@@ -95,6 +96,11 @@ kill "$server"
 wait "$server" || fail "the server exited with status $? after SIGTERM"
 server=
 
-expect 'successfully rolled out' "$pinnace" test-cluster -- \
-  sh -ec 'kubectl apply -f daemonset.yaml; kubectl rollout status daemonset/agent --timeout=2m'
+if [[ ${3:-} == --image ]]; then
+  # shellcheck disable=SC2016 # the inner shell expands $0
+  expect 'needs the full program' sh -c '! "$0" test-cluster -- true 2>&1' "$pinnace"
+else
+  expect 'successfully rolled out' "$pinnace" test-cluster -- \
+    sh -ec 'kubectl apply -f daemonset.yaml; kubectl rollout status daemonset/agent --timeout=2m'
+fi
 echo "PASS: pinnace $version"

@@ -17,7 +17,7 @@ for file in pinnace licenses/LICENSE licenses/THIRD_PARTY_LICENSES; do
   run docker cp "$container:/$file" "$work"
 done
 if [[ $(uname) == Linux ]]; then
-  hack/smoke-test.sh "$work/pinnace" "$(hack/version.sh version)"
+  hack/smoke-test.sh "$work/pinnace" "$(hack/version.sh version)" --image
 else
   echo 'skipped the smoke test, because the binary runs only on Linux' >&2
 fi

@@ -32,9 +32,8 @@ func buildImages(sh *shell) {
 	// Unset the caller's IMAGE variable, because the manifests refer to the image pinnace:dev.
 	sh.run(`cd "$ROOT"; unset IMAGE MAKEFLAGS; ` + sh.docs(mtlsPage, "Build the images", 1))
 	sh.run(`cd "$ROOT"; unset MAKEFLAGS; make issuer-image`)
-	// The current script packages the release's code, so that its dependencies are not compiled again.
+	// The release's own script knows its main package. Its dependencies are not compiled again.
 	sh.run(`tree=$(mktemp -d); trap 'rm -rf "$tree"' EXIT; cd "$ROOT"
 		git archive ` + previousRelease(sh) + ` | tar -xf - -C "$tree"
-		cp Dockerfile "$tree"; cp hack/image.sh "$tree/hack"
 		"$tree/hack/image.sh" pinnace:previous -ldflags='-s -w'`)
 }
