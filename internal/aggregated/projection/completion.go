@@ -53,7 +53,7 @@ func isGarbageCollector(r *http.Request) bool {
 	return strings.HasSuffix(r.UserAgent(), name) || (found && strings.HasSuffix(user.GetName(), name))
 }
 
-// noteWrite makes the response wait for a source that has been stored, if its verdict has asked for that.
+// noteWrite makes the response wait for a source that has been stored, if admission has requested that.
 func (s *requestState) noteWrite(store storage.Interface, key string, stored *appsv1.DaemonSet) {
 	deletion := stored.DeletionTimestamp != nil
 	if _, awaited := s.awaited.Load(stored.Name); !awaited || (deletion && !awaitsOnlyController(stored)) {

@@ -21,7 +21,7 @@ func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) err
 		return nil
 	}
 	done, err := c.deleteCopy(ctx, source)
-	if done || c.goesWithNamespace(ctx, source, err) {
+	if done || c.isDeletedWithNamespace(ctx, source, err) {
 		return c.sources.release(ctx, source)
 	}
 	if err != nil {
@@ -68,8 +68,8 @@ func planDeletion(source, native *appsv1.DaemonSet, r record) deletionPlan {
 	return deletionPlan{remove: native, policy: r.Deletion}
 }
 
-// carryOut sends the request of a deletionPlan, if it has one.
-func (p *Projector) carryOut(ctx context.Context, planned deletionPlan) error {
+// executeDeletion sends the request of a deletionPlan, if it has one.
+func (p *Projector) executeDeletion(ctx context.Context, planned deletionPlan) error {
 	if planned.detach != nil {
 		_, err := p.writeNative(ctx, planned.detach.native, planned.detach.manager)
 		return err
@@ -109,7 +109,7 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 		// Keep the pods running until the source's other finalizers are removed. A native DaemonSet behaves the same way.
 		return false, nil
 	}
-	err = c.carryOut(ctx, planned)
+	err = c.executeDeletion(ctx, planned)
 	if err != nil && planned.optional && !isRace(err) {
 		c.warn(appsv1.SchemeGroupVersion, native, reasonDetached, needsRepair+": "+copyFailed(err).message)
 		return true, nil
@@ -131,9 +131,9 @@ func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (
 	return planned.policy == metav1.DeletePropagationBackground && len(native.Finalizers) == 0, nil
 }
 
-// goesWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or
+// isDeletedWithNamespace reports whether the copy is left to the namespace controller, because the source's namespace is terminating or
 // gone. Pinnace may then have no RoleBinding with which to wait for the copy. copyErr is the result of deleting it.
-func (p *Projector) goesWithNamespace(ctx context.Context, source *appsv1.DaemonSet, copyErr error) bool {
+func (p *Projector) isDeletedWithNamespace(ctx context.Context, source *appsv1.DaemonSet, copyErr error) bool {
 	namespace, err := p.getNamespace(ctx, source.Namespace)
 	if err != nil {
 		return false

@@ -25,12 +25,12 @@ import (
 // new template keeps those that they make only at creation. The source stores that content with its first change of the spec.
 
 // inheritFromCopy adds the copy's mutations to m.old and m.input, if the stored source lacks them. stored is nil for a creation.
-func (v verdict) inheritFromCopy(ctx context.Context, m *mutation, stored *appsv1.DaemonSet) error {
-	native, err := v.copyToInheritFrom(ctx, stored)
+func (c clusterAdmission) inheritFromCopy(ctx context.Context, m *mutation, stored *appsv1.DaemonSet) error {
+	native, err := c.copyToInheritFrom(ctx, stored)
 	if native == nil {
 		return err
 	}
-	if repeats, err := v.hostRepeats(ctx, stored, native); repeats || err != nil {
+	if repeats, err := c.hostRepeats(ctx, stored, native); repeats || err != nil {
 		return err
 	}
 	mutated := withoutClientAdditions(stored, native)
@@ -49,13 +49,13 @@ func (v verdict) inheritFromCopy(ctx context.Context, m *mutation, stored *appsv
 }
 
 // hostRepeats reports whether each update of a copy would repeat its mutations. The source must then stay without them.
-func (v verdict) hostRepeats(ctx context.Context, stored, native *appsv1.DaemonSet) (bool, error) {
+func (c clusterAdmission) hostRepeats(ctx context.Context, stored, native *appsv1.DaemonSet) (bool, error) {
 	if hasSamePodSpec(stored, native) {
 		return false, nil
 	}
-	result, err := v.dryRunWrite(ctx, native)
-	if isRefusal(err) {
-		return invalidFields(err) != nil, nil // the request may end another refusal
+	result, err := c.dryRunWrite(ctx, native)
+	if isDenial(err) {
+		return invalidFields(err) != nil, nil // the request may end another denial
 	}
 	return err == nil && findRepeat(stored, native, result) != "", err
 }
@@ -70,28 +70,28 @@ func lackedBy(ds *appsv1.DaemonSet, given metav1.ObjectMeta) metav1.ObjectMeta {
 
 // copyToInheritFrom returns the copy of a source that lacks the mutations, or nil. The copy must have the source's spec, and no
 // direct edit.
-func (v verdict) copyToInheritFrom(ctx context.Context, stored *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+func (c clusterAdmission) copyToInheritFrom(ctx context.Context, stored *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	if stored == nil || stored.DeletionTimestamp != nil {
 		return nil, nil
 	}
-	r, valid := v.key.verify(stored)
+	r, valid := c.key.verify(stored)
 	if !valid || r.Mutated {
 		return nil, nil
 	}
-	if isOnItsWay(stored) {
-		v.awaitCopy(ctx, stored)
-		latest, err := v.sources.get(ctx, cache.MetaObjectToName(stored))
+	if isAwaitingSync(stored) {
+		c.awaitCopy(ctx, stored)
+		latest, err := c.sources.get(ctx, cache.MetaObjectToName(stored))
 		if latest == nil || err != nil {
 			return nil, err
 		}
-		r, _ = v.key.verify(latest)
+		r, _ = c.key.verify(latest)
 	}
-	native, err := v.getNative(ctx, stored.Namespace, stored.Name)
+	native, err := c.getNative(ctx, stored.Namespace, stored.Name)
 	if apierrors.IsForbidden(err) {
 		return nil, nil // validation decides whether the request needs the RoleBinding
 	}
 	if native == nil || !r.owns(stored, native) || r.SourceGeneration != stored.Generation ||
-		(!r.matchesCopy(native) && !v.key.isOnlyRestarted(stored, native, r)) {
+		(!r.matchesCopy(native) && !c.key.isOnlyRestarted(stored, native, r)) {
 		return nil, err
 	}
 	return native, nil

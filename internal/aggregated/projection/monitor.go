@@ -24,8 +24,8 @@ const (
 	handoverDelay = 5 * time.Second
 )
 
-// isUnanswered reports whether the controller has yet to act on a source's last change, or to say why it cannot.
-func isUnanswered(source *appsv1.DaemonSet) bool {
+// isUnreconciled reports whether the controller has yet to act on a source's last change, or to say why it cannot.
+func isUnreconciled(source *appsv1.DaemonSet) bool {
 	if source.DeletionTimestamp != nil {
 		projected := findCondition(&source.Status, conditionProjected)
 		return awaitsOnlyController(source) && (projected == nil || projected.Status != corev1.ConditionFalse)
@@ -78,28 +78,28 @@ func unprojectedDelay(source *appsv1.DaemonSet) (delay time.Duration, needed boo
 		return handoverDelay, hasFinalizer(source)
 	case hasOtherController(source):
 		return 0, false
-	case isFormer(source):
+	case wasEnabled(source):
 		delay = handoverDelay
 	default:
 		delay = max(handoverDelay, time.Until(source.CreationTimestamp.Add(takeoverPeriod)))
 	}
 	stalled := findCondition(&source.Status, conditionStalled)
-	return delay, stalled == nil || !saysNotEnabled(*stalled)
+	return delay, stalled == nil || !isNotEnabledCondition(*stalled)
 }
 
-// overdueTimers has a timer for each unanswered source.
+// overdueTimers has a timer for each unreconciled source.
 type overdueTimers map[cache.ObjectName]*time.Timer
 
-// observe calls overdue once a source has been unanswered for overdueAfter.
+// observe calls overdue once a source has been unreconciled for overdueAfter.
 func (t overdueTimers) observe(event watch.EventType, source *appsv1.DaemonSet, overdue func(cache.ObjectName)) {
 	name := cache.MetaObjectToName(source)
-	unanswered := event != watch.Deleted && isUnanswered(source)
+	unreconciled := event != watch.Deleted && isUnreconciled(source)
 	// After a gap between two watches, an added source can be another one of the same name.
-	if timer := t[name]; timer != nil && (!unanswered || event == watch.Added) {
+	if timer := t[name]; timer != nil && (!unreconciled || event == watch.Added) {
 		timer.Stop()
 		delete(t, name)
 	}
-	if unanswered && t[name] == nil {
+	if unreconciled && t[name] == nil {
 		t[name] = time.AfterFunc(overdueAfter, func() { overdue(name) })
 	}
 }
@@ -111,7 +111,7 @@ func (t overdueTimers) stop() {
 }
 
 func (p *Projector) reportOverdue(ctx context.Context, source *appsv1.DaemonSet) error {
-	if !isUnanswered(source) {
+	if !isUnreconciled(source) {
 		return nil
 	}
 	verb := "written"

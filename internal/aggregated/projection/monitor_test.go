@@ -30,7 +30,7 @@ func TestOverdueSources(t *testing.T) {
 		overdue  bool
 	}{
 		"changed all the time":      {[]*appsv1.DaemonSet{pending, pending, pending}, true},
-		"answered in between":       {[]*appsv1.DaemonSet{pending, pending, synced, pending, pending}, false},
+		"reconciled in between":     {[]*appsv1.DaemonSet{pending, pending, synced, pending, pending}, false},
 		"not deleted":               {[]*appsv1.DaemonSet{pending, terminating(reasonSynced), terminating(reasonSynced)}, true},
 		"a reported refusal":        {[]*appsv1.DaemonSet{pending, pending, terminating(reasonCopyFailed)}, false},
 		"held by another finalizer": {[]*appsv1.DaemonSet{pending, pending, terminating(reasonSynced, "example.com/hold")}, false},

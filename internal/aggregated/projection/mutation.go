@@ -35,24 +35,24 @@ func (m *mutation) appliesTo(requested, stored *appsv1.DaemonSet) bool {
 
 // Admit implements admission.MutationInterface. It makes a source store what a native DaemonSet would.
 // The mutating rules get a deletion along with its validation, because they cannot change it.
-func (v verdict) Admit(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
+func (c clusterAdmission) Admit(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	source, isWrite := a.GetObject().(*appsv1.DaemonSet)
 	old, _ := a.GetOldObject().(*appsv1.DaemonSet)
-	if !isWrite || !v.isAuthorsRequest(ctx, a) || !v.namespaces.has(a.GetNamespace()) || isExempt(a, source, old) {
+	if !isWrite || !c.isAuthorsRequest(ctx, a) || !c.namespaces.has(a.GetNamespace()) || isExempt(a, source, old) {
 		return nil
 	}
 	// As in the cluster, no rule gets a request that is not authorized.
-	if err := (permissionCheck{v.Projector}).Validate(ctx, a, nil); err != nil {
+	if err := (permissionCheck{c.Projector}).Validate(ctx, a, nil); err != nil {
 		return err
 	}
-	return v.unlessNamespaceEnds(ctx, a, v.mutate(ctx, a, source, old))
+	return c.ignoreIfNamespaceTerminating(ctx, a, c.mutate(ctx, a, source, old))
 }
 
 // mutate modifies source. old is nil for a creation.
-func (v verdict) mutate(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
+func (c clusterAdmission) mutate(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
 	ctx, cancel := withTimeToRespond(ctx)
 	defer cancel()
-	m, err := v.runMutation(ctx, a, source, old)
+	m, err := c.runMutation(ctx, a, source, old)
 	if err = inconclusiveAsRetry(ctx, err); err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (v verdict) mutate(ctx context.Context, a admission.Attributes, source, old
 		// The stored spec stays, so the source inherits nothing yet. That of a terminating source can no longer reach its pods.
 		removeUnchanged(output, m.inherited)
 	case a.GetSubresource() != "":
-		return v.forbidden(source, "the cluster's mutating admission changes its spec, which a write to /status cannot store. "+
+		return c.forbidden(source, "the cluster's mutating admission changes its spec, which a write to /status cannot store. "+
 			"Send the request without the subresource")
 	default:
 		source.Spec = output.Spec
@@ -74,7 +74,7 @@ func (v verdict) mutate(ctx context.Context, a admission.Attributes, source, old
 
 // runMutation reuses the request's last pass, because storage runs admission again after a conflict, and a slow webhook would then
 // use up the request's time.
-func (v verdict) runMutation(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) (*mutation, error) {
+func (c clusterAdmission) runMutation(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) (*mutation, error) {
 	m := &mutation{requested: asNative(source), stored: asNative(old)}
 	if a.GetSubresource() != "" {
 		m.requested.Spec = m.stored.Spec // the strategy ignores the request's spec
@@ -85,19 +85,19 @@ func (v verdict) runMutation(ctx context.Context, a admission.Attributes, source
 	}
 	m.input = m.requested.DeepCopy()
 	m.old = m.stored.DeepCopy()
-	if err := v.inheritFromCopy(ctx, m, old); err != nil {
+	if err := c.inheritFromCopy(ctx, m, old); err != nil {
 		return nil, err
 	}
 	m.output = m.input.DeepCopy()
-	if err := v.author.Mutate(ctx, a, m.output, m.old); err != nil {
+	if err := c.author.Mutate(ctx, a, m.output, m.old); err != nil {
 		return nil, err
 	}
-	effects, err := v.adoptionEffects(ctx, a.GetNamespace(), m.output.Name, source, old)
+	effects, err := c.adoptionEffects(ctx, a.GetNamespace(), m.output.Name, source, old)
 	if err != nil {
 		return nil, err
 	}
 	for _, overwritten := range effects {
-		if err := v.mutateAgain(ctx, a, m, overwritten); err != nil {
+		if err := c.mutateAgain(ctx, a, m, overwritten); err != nil {
 			return nil, err
 		}
 	}
@@ -111,13 +111,13 @@ func (v verdict) runMutation(ctx context.Context, a admission.Attributes, source
 
 // adoptionEffects returns the old objects of the further passes that an adoption or a restore needs, because what it does in the
 // cluster is not the request's own operation. nil stands for a creation.
-func (v verdict) adoptionEffects(ctx context.Context, namespace, name string, source, old *appsv1.DaemonSet) (effects []*appsv1.DaemonSet, _ error) {
+func (c clusterAdmission) adoptionEffects(ctx context.Context, namespace, name string, source, old *appsv1.DaemonSet) (effects []*appsv1.DaemonSet, _ error) {
 	adopting := requestsAdoption(source, old) && source.DeletionTimestamp == nil
 	restoring := old == nil && metav1.HasAnnotation(source.ObjectMeta, recordAnnotation)
 	if (!adopting && !restoring) || name == "" {
 		return nil, nil
 	}
-	native, err := v.getNative(ctx, namespace, name)
+	native, err := c.getNative(ctx, namespace, name)
 	if apierrors.IsForbidden(err) {
 		return nil, nil // validation decides whether the request needs the RoleBinding
 	}
@@ -125,7 +125,7 @@ func (v verdict) adoptionEffects(ctx context.Context, namespace, name string, so
 		return nil, err
 	}
 	if old != nil {
-		r, _ := v.key.verify(old)
+		r, _ := c.key.verify(old)
 		if native != nil && r.owns(source, native) {
 			return nil, nil
 		}
@@ -143,16 +143,16 @@ func (v verdict) adoptionEffects(ctx context.Context, namespace, name string, so
 
 // mutateAgain adds a pass to m.output. If a rule then repeats its change, only this pass counts, as if the author had sent the
 // request to apps/v1.
-func (v verdict) mutateAgain(ctx context.Context, a admission.Attributes, m *mutation, old *appsv1.DaemonSet) error {
+func (c clusterAdmission) mutateAgain(ctx context.Context, a admission.Attributes, m *mutation, old *appsv1.DaemonSet) error {
 	first := m.output.DeepCopy()
-	if err := v.author.Mutate(ctx, a, m.output, old); err != nil || findRepeat(m.input, first, m.output) == "" {
+	if err := c.author.Mutate(ctx, a, m.output, old); err != nil || findRepeat(m.input, first, m.output) == "" {
 		return err
 	}
 	m.output = m.input.DeepCopy()
-	return v.author.Mutate(ctx, a, m.output, old)
+	return c.author.Mutate(ctx, a, m.output, old)
 }
 
-// isExempt reports whether the cluster's rules are not asked about an update: it changes only the status or the finalizers. So no
+// isExempt reports whether the cluster's rules do not run for an update: it changes only the status or the finalizers. So no
 // rule can keep a finalizer in place. old is nil for a creation.
 func isExempt(a admission.Attributes, source, old *appsv1.DaemonSet) bool {
 	if old == nil || requestsAdoption(source, old) || !hasSameMetadata(source, old) {

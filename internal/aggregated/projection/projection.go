@@ -8,9 +8,9 @@
 //
 //  1. admission.go requires the user's permission for the same write to the copy.
 //  2. mutation.go passes the user's request to the cluster's mutating rules for apps/v1.
-//  3. verdict.go tries the write of the copy as a dry run, and passes the user's request to the validating rules.
+//  3. validation.go tries the write of the copy as a dry run, and passes the user's request to the validating rules.
 //  4. storage.go stores a signed record (record.go) with the source.
-//  5. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the verdict.
+//  5. sync.go writes the copy, but only if the record verifies. It follows the same plan (plan.go) as the dry run.
 //
 // The response to a deletion waits for the last step (completion.go), and monitor.go reports a change that does not reach it.
 package projection
@@ -121,7 +121,7 @@ func New(ctx context.Context, c Config) (Parts, error) {
 		}
 		parts.Lead = p.Run
 	}
-	parts.Check, parts.Verdict = permissionCheck{p}, newVerdict(p, c.Author)
+	parts.Check, parts.Verdict = permissionCheck{p}, newClusterAdmission(p, c.Author)
 	return parts, nil
 }
 
@@ -134,7 +134,7 @@ type Projector struct {
 	hostMetadata metadata.Interface
 	// requestHost has no rate limit, which would use up a request's deadline. It passes the host's warnings to that request.
 	requestHost kubernetes.Interface
-	// dryRun is set in the Projector of a verdict.
+	// dryRun is set in the Projector of a clusterAdmission.
 	dryRun                []string
 	keepRecommendedLabels bool
 	authorizer            authorizer.UnconditionalAuthorizer

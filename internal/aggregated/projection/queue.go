@@ -121,7 +121,7 @@ func isRace(err error) bool {
 		(isAbout(err, daemonSets) || isAbout(err, "DaemonSet"))
 }
 
-// isAbout tells the storage's error about a resource from an admission webhook's refusal, which can have any status code.
+// isAbout tells the storage's error about a resource from an admission webhook's denial, which can have any status code.
 func isAbout(err error, resource string) bool {
 	status, found := errors.AsType[*apierrors.StatusError](err)
 	return found && status.Status().Details != nil && status.Status().Details.Kind == resource

@@ -107,7 +107,7 @@ func (k signingKey) sameAnnotations(a, b *appsv1.DaemonSet) bool {
 	return k.annotationsID(a.Annotations) == k.annotationsID(b.Annotations)
 }
 
-// contentID identifies what the cluster's rules can judge about a source, including the annotations that its copy does not get.
+// contentID identifies what the cluster's rules can see of a source, including the annotations that its copy does not get.
 func (k signingKey) contentID(source *appsv1.DaemonSet) (string, error) {
 	revision, err := k.revision(source)
 	return revision + k.annotationsID(source.Annotations), err

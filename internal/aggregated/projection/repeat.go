@@ -32,7 +32,7 @@ const (
 
 // checkHostMutation refuses a write if the host's pass has repeated or overwritten what the author's pass wants in the pod spec.
 // result is that of the host's dry run.
-func (v verdict) checkHostMutation(ctx context.Context, a admission.Attributes, result *appsv1.DaemonSet) error {
+func (c clusterAdmission) checkHostMutation(ctx context.Context, a admission.Attributes, result *appsv1.DaemonSet) error {
 	m := requestStateFrom(ctx).mutation.Load()
 	if m == nil || hasSamePodSpec(m.output, result) {
 		return nil
@@ -42,7 +42,7 @@ func (v verdict) checkHostMutation(ctx context.Context, a admission.Attributes, 
 		// A rule leaves no trace if the request has its value already. It shows by undoing the host's change.
 		again := m.output.DeepCopy()
 		result.Spec.Template.Spec.DeepCopyInto(&again.Spec.Template.Spec)
-		if err := v.author.Mutate(ctx, a, again, m.old); err != nil && !isRefusal(err) {
+		if err := c.author.Mutate(ctx, a, again, m.old); err != nil && !isDenial(err) {
 			return err
 		}
 		path = findUndone(podSpecPath, podFields(m.output), podFields(result), podFields(again))
@@ -50,7 +50,7 @@ func (v verdict) checkHostMutation(ctx context.Context, a admission.Attributes, 
 	if path == "" {
 		return nil
 	}
-	return v.forbidden(result, fmt.Sprintf("the cluster's admission changes %.200q twice. %s", path, repeatAdvice))
+	return c.forbidden(result, fmt.Sprintf("the cluster's admission changes %.200q twice. %s", path, repeatAdvice))
 }
 
 // findRepeat returns the path of a field in the pod spec that two passes have both changed, or "".
@@ -161,7 +161,7 @@ func explainRepeat(err error, m *mutation) error {
 	return err
 }
 
-// invalidFields returns the causes of the host's validation error, or nil for any other error. A policy's refusal names no field.
+// invalidFields returns the causes of the host's validation error, or nil for any other error. A policy's denial names no field.
 func invalidFields(err error) []metav1.StatusCause {
 	failure, found := errors.AsType[*apierrors.StatusError](err)
 	if !found || !apierrors.IsInvalid(err) || failure.ErrStatus.Details == nil {

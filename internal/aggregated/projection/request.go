@@ -20,9 +20,9 @@ type requestState struct {
 	namespace atomic.Pointer[corev1.Namespace]
 	// mutation is the last pass of the mutating rules. A request writes at most one source.
 	mutation atomic.Pointer[mutation]
-	// verdicts maps each question to its refusal, or to nil.
-	verdicts sync.Map
-	// adopted maps the name of a source to the native DaemonSet, or nil, whose adoption the verdict is about.
+	// decisions maps each decisionKey to its denial, or to nil.
+	decisions sync.Map
+	// adopted maps the name of a source to the native DaemonSet, or nil, whose adoption admission has checked.
 	adopted sync.Map
 	// awaited has the names of the sources whose deletion or adoption the response waits for, once that is stored.
 	awaited sync.Map

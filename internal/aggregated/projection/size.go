@@ -17,8 +17,8 @@ const (
 	maxSourceBytes = maxStoredBytes - 12<<10
 )
 
-// checkRoom refuses a write after which a source could be neither projected nor deleted. On creation, old is empty.
-func checkRoom(source, old *appsv1.DaemonSet) error {
+// checkSize refuses a write after which a source could be neither projected nor deleted. On creation, old is empty.
+func checkSize(source, old *appsv1.DaemonSet) error {
 	if source.DeletionTimestamp != nil {
 		shrinkToFit(source)
 		return nil

@@ -22,18 +22,18 @@ func TestSourceWithoutRoom(t *testing.T) {
 
 	smaller := stored.DeepCopy()
 	smaller.Spec.Template.Spec.Hostname = smaller.Spec.Template.Spec.Hostname[1:]
-	require.NoError(t, checkRoom(smaller, stored))
+	require.NoError(t, checkSize(smaller, stored))
 
 	larger := stored.DeepCopy()
 	larger.Spec.Template.Spec.Hostname += strings.Repeat("x", 100)
-	if checkRoom(larger, stored) == nil {
+	if checkSize(larger, stored) == nil {
 		t.Error("the source may grow")
 	}
 
 	deleted := stored.DeepCopy()
 	deleted.DeletionTimestamp = new(metav1.Now())
 	deleted.Annotations = map[string]string{recordAnnotation: `"deletion":"Background"`}
-	require.NoError(t, checkRoom(deleted, stored))
+	require.NoError(t, checkSize(deleted, stored))
 	if deleted.Size() > stored.Size() {
 		t.Errorf("the deletion grows the source from %d to %d bytes", stored.Size(), deleted.Size())
 	}

@@ -120,7 +120,7 @@ func setOutcome(source *appsv1.DaemonSet, o outcome) bool {
 	return changed
 }
 
-// setPending withdraws the verdict on an earlier version of a source. It must be stored by the write that changes the source,
+// setPending withdraws the result for an earlier version of a source. It must be stored by the write that changes the source,
 // because kstatus takes an object without an observed generation and without a Ready condition as finished.
 func setPending(status *appsv1.DaemonSetStatus) {
 	if setCondition(status, conditionReady, false, outcome{reason: reasonPending, message: "Waiting for Pinnace to write the native DaemonSet."}) {
@@ -134,7 +134,7 @@ func isPending(status *appsv1.DaemonSetStatus) bool {
 	return ready != nil && ready.Status == corev1.ConditionFalse && ready.Reason == reasonPending
 }
 
-// rollout judges the mirrored counters by kstatus's rule for apps/v1, which also waits for the pods of the OnDelete strategy.
+// rollout evaluates the mirrored counters by kstatus's rule for apps/v1, which also waits for the pods of the OnDelete strategy.
 func rollout(source *appsv1.DaemonSet) outcome {
 	s := source.Status
 	switch {

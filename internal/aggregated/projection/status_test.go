@@ -39,7 +39,7 @@ func TestPendingConditionIsStable(t *testing.T) {
 }
 
 // Each bit of the case number chooses one of two values for a field.
-func TestVerdictEqualsNative(t *testing.T) {
+func TestRolloutStatusEqualsNative(t *testing.T) {
 	current := 0
 	for bits := range int32(1 << 8) {
 		bit := func(i int) int32 { return bits >> i & 1 }

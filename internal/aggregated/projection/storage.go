@@ -121,7 +121,7 @@ func (s signingStorage) prepareWrite(ctx context.Context, source, old *appsv1.Da
 	if err := s.updateRecord(ctx, source, old, changed); err != nil {
 		return err
 	}
-	return checkRoom(source, old)
+	return checkSize(source, old)
 }
 
 // updateRecord signs the source DaemonSet after permissionCheck admits a write. On creation, the old object is empty. changed
@@ -182,7 +182,7 @@ func (s signingStorage) adoptionRecord(ctx context.Context, source *appsv1.Daemo
 	if native != nil && previous.owns(source, native) {
 		return previous, nil
 	}
-	// The request's first read counts, because a DaemonSet that appears later has had no verdict.
+	// The request's first read counts, because a DaemonSet that appears later has not passed admission.
 	first, _ := requestStateFrom(ctx).adopted.LoadOrStore(source.Name, native)
 	if native = first.(*appsv1.DaemonSet); native == nil {
 		return record{Pending: previous.Pending}, nil // keep Pending, in case the controller is creating the copy

@@ -126,8 +126,8 @@ func TestLeftoverIsDeletedWithoutRoleBinding(t *testing.T) {
 		source := signedSource(t, test.record)
 		source.CreationTimestamp = metav1.NewTime(namespace.CreationTimestamp.Add(-time.Hour))
 		c := &controller{Projector: &Projector{key: testKey, host: fake.NewClientset(namespace)}}
-		if got := c.goesWithNamespace(t.Context(), source, test.copyErr); got != test.want {
-			t.Errorf("%s: goesWithNamespace = %t, want %t", name, got, test.want)
+		if got := c.isDeletedWithNamespace(t.Context(), source, test.copyErr); got != test.want {
+			t.Errorf("%s: isDeletedWithNamespace = %t, want %t", name, got, test.want)
 		}
 	}
 }

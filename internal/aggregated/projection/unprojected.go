@@ -28,12 +28,12 @@ func setNotEnabled(source *appsv1.DaemonSet) {
 	if hasOtherController(source) {
 		source.Status.Conditions = slices.DeleteFunc(source.Status.Conditions, func(c appsv1.DaemonSetCondition) bool {
 			// A former source keeps Projected, by which its privileged containers stay valid.
-			return saysNotEnabled(c) && (c.Type != conditionProjected || !isFormer(source))
+			return isNotEnabledCondition(c) && (c.Type != conditionProjected || !wasEnabled(source))
 		})
 		return
 	}
 	o := namespaceNotEnabled()
-	o.stalled = isFormer(source) || time.Since(source.CreationTimestamp.Time) >= takeoverPeriod
+	o.stalled = wasEnabled(source) || time.Since(source.CreationTimestamp.Time) >= takeoverPeriod
 	setOutcome(source, o)
 	clearProgress(source)
 }
@@ -41,29 +41,29 @@ func setNotEnabled(source *appsv1.DaemonSet) {
 func hasOtherController(source *appsv1.DaemonSet) bool {
 	status := source.Status
 	projected := findCondition(&status, conditionProjected)
-	if (projected == nil && isFormer(source) && isPending(&status)) || (projected != nil && projected.Reason != reasonNamespaceNotEnabled) {
+	if (projected == nil && wasEnabled(source) && isPending(&status)) || (projected != nil && projected.Reason != reasonNamespaceNotEnabled) {
 		return false // the status is from the time when the namespace was enabled
 	}
 	// A controller that has replaced the whole list would do so again after each of Pinnace's writes.
 	if slices.ContainsFunc(status.Conditions, func(c appsv1.DaemonSetCondition) bool {
-		return !saysNotEnabled(c) && (c.Type == conditionReady || c.Type == conditionStalled || projected == nil)
+		return !isNotEnabledCondition(c) && (c.Type == conditionReady || c.Type == conditionStalled || projected == nil)
 	}) {
 		return true
 	}
-	if projected != nil && isFormer(source) {
+	if projected != nil && wasEnabled(source) {
 		return status.ObservedGeneration != 0 // the other counters are the copy's last ones
 	}
 	status.Conditions = nil
 	return !apiequality.Semantic.DeepEqual(status, appsv1.DaemonSetStatus{})
 }
 
-// saysNotEnabled reports whether setNotEnabled has written a condition. A patch can change the status and leave the reason.
-func saysNotEnabled(c appsv1.DaemonSetCondition) bool {
+// isNotEnabledCondition reports whether setNotEnabled has written a condition. A patch can change the status and leave the reason.
+func isNotEnabledCondition(c appsv1.DaemonSetCondition) bool {
 	return c.Reason == reasonNamespaceNotEnabled && (c.Status == corev1.ConditionTrue) == (c.Type == conditionStalled)
 }
 
-// isFormer reports whether a source was written while its namespace was enabled.
-func isFormer(source *appsv1.DaemonSet) bool {
+// wasEnabled reports whether a source was written while its namespace was enabled.
+func wasEnabled(source *appsv1.DaemonSet) bool {
 	return metav1.HasAnnotation(source.ObjectMeta, recordAnnotation)
 }
 
@@ -77,11 +77,11 @@ func mayStillRun(source *appsv1.DaemonSet) bool {
 	return hasFinalizer(source) && unverifiedRecord(source.Annotations[recordAnnotation]).mayHaveCopy()
 }
 
-// unprojectedWrite judges a write in a namespace that is not enabled. old is nil for a creation.
-func (v verdict) unprojectedWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
+// unprojectedWrite validates a write in a namespace that is not enabled. old is nil for a creation.
+func (c clusterAdmission) unprojectedWrite(ctx context.Context, source, old *appsv1.DaemonSet) error {
 	if mayStillRun(old) {
 		if !hasSameContent(source, old) {
-			return v.forbidden(source, "the change would not reach its pods, because "+notListed+
+			return c.forbidden(source, "the change would not reach its pods, because "+notListed+
 				`. Enable the namespace again, or delete this DaemonSet with "--cascade=orphan" and change the native one`)
 		}
 		if !hasFinalizer(source) {
@@ -95,13 +95,13 @@ func (v verdict) unprojectedWrite(ctx context.Context, source, old *appsv1.Daemo
 	return nil
 }
 
-// unprojectedDeletion judges a deletion in a namespace that is not enabled.
-func (v verdict) unprojectedDeletion(ctx context.Context, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
+// unprojectedDeletion validates a deletion in a namespace that is not enabled.
+func (c clusterAdmission) unprojectedDeletion(ctx context.Context, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
 	if !mayStillRun(source) {
 		return nil
 	}
 	if policy != metav1.DeletePropagationOrphan && source.DeletionTimestamp == nil {
-		return v.forbidden(source, "its pods would keep running, because "+notListed+
+		return c.forbidden(source, "its pods would keep running, because "+notListed+
 			`. Enable the namespace again, or delete this DaemonSet with "--cascade=orphan", and then the native one`)
 	}
 	warn(ctx, fmt.Sprintf("if there is a native DaemonSet %q, it and its pods keep running, because %s", source.Name, notListed))

@@ -32,11 +32,11 @@ type recordedWarnings []string
 
 func (r *recordedWarnings) AddWarning(_, text string) { *r = append(*r, text) }
 
-// testVerdict returns a verdict whose host has the source's namespace and the objects.
-func testVerdict(source *appsv1.DaemonSet, objects ...runtime.Object) (verdict, *fake.Clientset) {
+// testClusterAdmission returns a clusterAdmission whose host has the source's namespace and the objects.
+func testClusterAdmission(source *appsv1.DaemonSet, objects ...runtime.Object) (clusterAdmission, *fake.Clientset) {
 	host := fake.NewClientset(append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})...)
 	p := &Projector{key: testKey, requestHost: host, sources: &sourceClient{}, namespaces: namespaceList{source.Namespace}}
-	return newVerdict(p, authoradmission.New(nil)), host
+	return newClusterAdmission(p, authoradmission.New(nil)), host
 }
 
 func updateOf(source, old *appsv1.DaemonSet) admission.Attributes {
@@ -79,29 +79,29 @@ func TestDecide(t *testing.T) {
 		"a webhook's 504":      {[]error{&apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusGatewayTimeout}}}, http.StatusGatewayTimeout},
 	} {
 		ctx, _ := withRequestState(t.Context())
-		asked := 0
-		for range 2 { // the second attempt reuses the verdict
-			err := decide(ctx, question{content: "a"}, func() error {
-				asked++
-				return test.responses[asked-1]
+		dryRuns := 0
+		for range 2 { // the second attempt reuses the decision
+			err := cachedDecision(ctx, decisionKey{content: "a"}, func() error {
+				dryRuns++
+				return test.responses[dryRuns-1]
 			})
-			if codeOf(err) != test.want || asked != len(test.responses) {
-				t.Errorf("%s: got %v after %d dry runs, want code %d after %d", name, err, asked, test.want, len(test.responses))
+			if codeOf(err) != test.want || dryRuns != len(test.responses) {
+				t.Errorf("%s: got %v after %d dry runs, want code %d after %d", name, err, dryRuns, test.want, len(test.responses))
 			}
 		}
-		if err := decide(ctx, question{content: "b"}, func() error { return apierrors.NewServiceUnavailable("") }); !apierrors.IsServiceUnavailable(err) {
-			t.Errorf("%s: other content got %v, want a verdict of its own", name, err)
+		if err := cachedDecision(ctx, decisionKey{content: "b"}, func() error { return apierrors.NewServiceUnavailable("") }); !apierrors.IsServiceUnavailable(err) {
+			t.Errorf("%s: other content got %v, want a decision of its own", name, err)
 		}
 	}
 }
 
-func TestAcceptanceAfterTheDeadlineIsNoVerdict(t *testing.T) {
+func TestAcceptanceAfterTheDeadlineIsInconclusive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		request, cancel := context.WithTimeout(t.Context(), 34*time.Second)
 		defer cancel()
 		ctx, cancel := withTimeToRespond(request)
 		defer cancel()
-		err := decide(ctx, question{}, func() error {
+		err := cachedDecision(ctx, decisionKey{}, func() error {
 			<-ctx.Done()
 			return nil
 		})
@@ -130,7 +130,7 @@ func TestWriteToTerminatingSource(t *testing.T) {
 		require.NoError(t, testKey.sign(stored, record{Deletion: test.policy}))
 		source := stored.DeepCopy()
 		test.change(source)
-		v, _ := testVerdict(source)
+		v, _ := testClusterAdmission(source)
 		if err := v.Validate(t.Context(), updateOf(source, stored), nil); codeOf(err) != test.want {
 			t.Errorf("%s: got %v, want code %d", name, err, test.want)
 		}
@@ -143,7 +143,7 @@ func TestNoRefusalInTerminatingNamespace(t *testing.T) {
 	source.Generation++
 	for _, namespaces := range []namespaceList{{stored.Namespace}, nil} {
 		for _, request := range []admission.Attributes{updateOf(source, stored), deletionOf(stored, metav1.DeletePropagationBackground)} {
-			v, host := testVerdict(stored)
+			v, host := testClusterAdmission(stored)
 			v.namespaces = namespaces
 			host.PrependReactor("get", daemonSets, func(clienttesting.Action) (bool, runtime.Object, error) {
 				return true, nil, apierrors.NewBadRequest("refused")
@@ -165,7 +165,7 @@ func TestOrphaningAfterADeletion(t *testing.T) {
 		source := signedSource(t, record{})
 		source.DeletionTimestamp = new(metav1.Now())
 		require.NoError(t, testKey.sign(source, record{Applied: "revision", Deletion: metav1.DeletePropagationBackground}))
-		v, host := testVerdict(source, &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{
+		v, host := testClusterAdmission(source, &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{
 			Namespace: source.Namespace, Name: source.Name, DeletionTimestamp: copyDeleted, Finalizers: []string{"example.com/hold"},
 			Labels: map[string]string{sourceUIDLabel: string(source.UID)}, Annotations: map[string]string{revisionAnnotation: "revision"},
 		}})

@@ -32,30 +32,30 @@ type writeRequest struct {
 	changed bool
 }
 
-// write judges a creation, for which old is empty, or an update. It modifies source.
-func (v verdict) write(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
+// write validates a creation, for which old is empty, or an update. It modifies source.
+func (c clusterAdmission) write(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
 	w := writeRequest{
 		Attributes: a, source: source, old: old, adopting: requestsAdoption(source, old),
 		restoring: old.UID == "" && metav1.HasAnnotation(source.ObjectMeta, recordAnnotation),
 	}
-	if err := (signingStorage{Projector: v.Projector}).prepareWrite(ctx, source, old); err != nil {
+	if err := (signingStorage{Projector: c.Projector}).prepareWrite(ctx, source, old); err != nil {
 		return err
 	}
-	w.record, w.signed = v.key.verify(source)
-	oldRecord, _ := v.key.verify(old)
-	revision, err := v.key.copyRevision(source, w.record)
-	oldRevision, oldErr := v.key.copyRevision(old, oldRecord)
+	w.record, w.signed = c.key.verify(source)
+	oldRecord, _ := c.key.verify(old)
+	revision, err := c.key.copyRevision(source, w.record)
+	oldRevision, oldErr := c.key.copyRevision(old, oldRecord)
 	if err := cmp.Or(err, oldErr); err != nil {
 		return err
 	}
 	w.changed = revision != oldRevision || w.adopting
-	q := question{name: source.Name, adopting: w.adopting}
-	q.content, err = v.key.contentID(source)
-	q.oldContent, oldErr = v.key.contentID(old)
+	key := decisionKey{name: source.Name, adopting: w.adopting}
+	key.content, err = c.key.contentID(source)
+	key.oldContent, oldErr = c.key.contentID(old)
 	if err := cmp.Or(err, oldErr); err != nil {
 		return err
 	}
-	return decide(ctx, q, func() error { return v.tryWrite(ctx, w) })
+	return cachedDecision(ctx, key, func() error { return c.tryWrite(ctx, w) })
 }
 
 // hasSameContent compares what the copy gets from a source.
@@ -65,25 +65,25 @@ func hasSameContent(source, old *appsv1.DaemonSet) bool {
 }
 
 // tryWrite follows the controller's plan as a dry run.
-func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
-	v.awaitCopy(ctx, w.old)
-	planned, err := v.planRequest(ctx, w)
+func (c clusterAdmission) tryWrite(ctx context.Context, w writeRequest) error {
+	c.awaitCopy(ctx, w.old)
+	planned, err := c.planRequest(ctx, w)
 	if apierrors.IsForbidden(err) && (w.restoring || !w.changed) { // Pinnace has no RoleBinding yet
 		warnNotProjected(ctx, copyFailed(err).message)
-		return v.validateWrite(ctx, w, nil, plan{})
+		return c.validateWrite(ctx, w, nil, plan{})
 	}
 	if err != nil {
 		return err
 	}
 	if planned.problem != nil {
-		return v.tryBlockedWrite(ctx, w, planned)
+		return c.tryBlockedWrite(ctx, w, planned)
 	}
 	takesOver := w.old.UID == "" && planned.native != nil && w.adopting
 	if takesOver && helmWouldDelete(w.source, planned.native) {
-		return v.nameTaken(w, planned.native)
+		return c.nameTaken(w, planned.native)
 	}
-	result, err := v.dryRunWrite(ctx, cmp.Or(planned.next, planned.native))
-	if err := v.afterDryRun(ctx, w, result, planned, err); err != nil {
+	result, err := c.dryRunWrite(ctx, cmp.Or(planned.next, planned.native))
+	if err := c.afterDryRun(ctx, w, result, planned, err); err != nil {
 		return err
 	}
 	if takesOver {
@@ -93,71 +93,71 @@ func (v verdict) tryWrite(ctx context.Context, w writeRequest) error {
 }
 
 // planRequest returns the plan that the controller will have once the request is stored.
-func (v verdict) planRequest(ctx context.Context, w writeRequest) (plan, error) {
+func (c clusterAdmission) planRequest(ctx context.Context, w writeRequest) (plan, error) {
 	if !w.signed {
-		native, err := v.getNative(ctx, w.source.Namespace, w.source.Name)
-		return plan{native: native, problem: new(v.notAuthorized(w.source))}, err
+		native, err := c.getNative(ctx, w.source.Namespace, w.source.Name)
+		return plan{native: native, problem: new(c.notAuthorized(w.source))}, err
 	}
 	projected := cmp.Or(findCondition(&w.old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
 	mayRecreate := projected.Reason != reasonCopyMissing
-	planned, err := v.planCopy(ctx, w.source, w.record, mayRecreate)
+	planned, err := c.planCopy(ctx, w.source, w.record, mayRecreate)
 	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
-		return v.planCopy(ctx, w.source, v.refreshed(ctx, w.source, w.record), mayRecreate)
+		return c.planCopy(ctx, w.source, c.refreshed(ctx, w.source, w.record), mayRecreate)
 	}
 	return planned, err
 }
 
-// tryBlockedWrite judges content that reaches the copy only once a problem has ended, perhaps without another request.
-func (v verdict) tryBlockedWrite(ctx context.Context, w writeRequest, planned plan) error {
+// tryBlockedWrite validates content that reaches the copy only once a problem has ended, perhaps without another request.
+func (c clusterAdmission) tryBlockedWrite(ctx context.Context, w writeRequest, planned plan) error {
 	creating := w.old.UID == "" && !w.restoring
 	switch {
 	case creating && planned.native != nil:
 		// If the source exists, storage fails a creation with the usual error, and retries an apply as an update.
-		existing, err := v.sources.get(ctx, cache.MetaObjectToName(w.source))
+		existing, err := c.sources.get(ctx, cache.MetaObjectToName(w.source))
 		if err != nil {
 			return err
 		}
 		if existing == nil {
-			return v.nameTaken(w, planned.native)
+			return c.nameTaken(w, planned.native)
 		}
 	case planned.problem.stalled && w.old.UID != "" && !w.adopting && !hasSameContent(w.source, w.old):
-		return v.forbidden(w.source, fmt.Sprintf("the change would not reach its pods, because it reports %s. "+
+		return c.forbidden(w.source, fmt.Sprintf("the change would not reach its pods, because it reports %s. "+
 			"To make the change and adopt in one request, run: %s", planned.problem.reason,
 			applyAndAdoptCommand(w.source, planned.problem.reason == reasonOutlivedNamespace)))
 	default:
 		warnNotProjected(ctx, planned.problem.message)
 	}
 	if !w.changed {
-		return v.validateWrite(ctx, w, nil, plan{})
+		return c.validateWrite(ctx, w, nil, plan{})
 	}
 	// An update, unlike a creation, needs no quota.
-	next := v.asCopy(w.source, nil)
+	next := c.asCopy(w.source, nil)
 	if !creating && planned.native != nil && apiequality.Semantic.DeepEqual(next.Spec.Selector, planned.native.Spec.Selector) {
-		next = v.asCopy(w.source, planned.native)
+		next = c.asCopy(w.source, planned.native)
 	}
-	result, err := v.dryRunWrite(ctx, next)
+	result, err := c.dryRunWrite(ctx, next)
 	if planned.native != nil && isRace(err) {
 		err = nil // the host finds that a name is taken only after its admission
 	}
-	return v.afterDryRun(ctx, w, result, plan{}, err)
+	return c.afterDryRun(ctx, w, result, plan{}, err)
 }
 
-// afterDryRun completes a verdict. As in the cluster, no validating rule gets an invalid object.
-func (v verdict) afterDryRun(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan, hostErr error) error {
+// afterDryRun completes the validation. As in the cluster, no validating rule gets an invalid object.
+func (c clusterAdmission) afterDryRun(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan, hostErr error) error {
 	if result != nil && w.changed {
-		hostErr = v.checkHostMutation(ctx, w.Attributes, result)
+		hostErr = c.checkHostMutation(ctx, w.Attributes, result)
 	}
-	if hostErr != nil && (!isRefusal(hostErr) || invalidFields(hostErr) != nil) {
+	if hostErr != nil && (!isDenial(hostErr) || invalidFields(hostErr) != nil) {
 		return hostErr
 	}
-	return preferAuthors(v.validateWrite(ctx, w, result, planned), hostErr)
+	return preferAuthorDenial(c.validateWrite(ctx, w, result, planned), hostErr)
 }
 
 // dryRunWrite returns what the host would store, or nil if it fails.
-func (v verdict) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
+func (c clusterAdmission) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	next = next.DeepCopy()
-	next.ResourceVersion = "" // a change of the status must not hide the verdict
-	result, err := v.writeNative(ctx, next, Name)
+	next.ResourceVersion = "" // a change of the status must not hide the decision
+	result, err := c.writeNative(ctx, next, Name)
 	if err != nil {
 		return nil, explainRepeat(err, requestStateFrom(ctx).mutation.Load())
 	}
@@ -166,28 +166,28 @@ func (v verdict) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*apps
 
 // validateWrite passes the author's request to the validating rules. result is that of the host's dry run, or nil.
 // An adoption or a restore must also pass as what it does in the cluster: the update of another DaemonSet, or a creation.
-func (v verdict) validateWrite(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan) error {
+func (c clusterAdmission) validateWrite(ctx context.Context, w writeRequest, result *appsv1.DaemonSet, planned plan) error {
 	object := asRunning(w.GetObject().(*appsv1.DaemonSet), result)
 	var old *appsv1.DaemonSet
 	switch {
 	case planned.owned && result != nil:
-		old = v.storedAsRunning(w.old, planned.native)
+		old = c.storedAsRunning(w.old, planned.native)
 	case w.old.UID != "":
 		old = asNative(w.old)
 	}
-	if err := v.author.Validate(ctx, w.Attributes, object, old); err != nil {
+	if err := c.author.Validate(ctx, w.Attributes, object, old); err != nil {
 		return err
 	}
 	overwrites := planned.native != nil && !planned.owned
 	creates := planned.native == nil && w.adopting && old != nil
 	if overwrites || creates {
-		return v.author.Validate(ctx, w.Attributes, object, asNative(planned.native))
+		return c.author.Validate(ctx, w.Attributes, object, asNative(planned.native))
 	}
 	return nil
 }
 
 // nameTaken refuses a creation. A deployment tool would otherwise delete the native DaemonSet next, and stop all its pods.
-func (v verdict) nameTaken(w writeRequest, native *appsv1.DaemonSet) error {
+func (c clusterAdmission) nameTaken(w writeRequest, native *appsv1.DaemonSet) error {
 	var steps []string
 	if helmWouldDelete(w.source, native) {
 		steps = append(steps, fmt.Sprintf(`run "kubectl annotate -n %s ds/%s %s=keep"`, native.Namespace, native.Name, helmResourcePolicy))

@@ -17,47 +17,47 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// deletion judges a deletion, and makes the response wait for it if that can free the name.
-func (v verdict) deletion(ctx context.Context, a admission.Attributes, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
-	if v.isNamespaceEnding(ctx, source.Namespace) {
+// deletion validates a deletion, and makes the response wait for it if that can free the name.
+func (c clusterAdmission) deletion(ctx context.Context, a admission.Attributes, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
+	if c.isNamespaceTerminating(ctx, source.Namespace) {
 		return nil // the namespace controller deletes the copy, and nobody can use the name again
 	}
-	r, _ := v.key.verify(source)
-	content, err := v.key.contentID(source)
+	r, _ := c.key.verify(source)
+	content, err := c.key.contentID(source)
 	if err != nil {
 		return err
 	}
-	return decide(ctx, question{name: source.Name, oldContent: content, deletion: policy}, func() error {
-		v.awaitCopy(ctx, source)
-		return v.tryDeletion(ctx, a, source, r, policy)
+	return cachedDecision(ctx, decisionKey{name: source.Name, oldContent: content, deletion: policy}, func() error {
+		c.awaitCopy(ctx, source)
+		return c.tryDeletion(ctx, a, source, r, policy)
 	})
 }
 
-func (v verdict) tryDeletion(ctx context.Context, a admission.Attributes, source *appsv1.DaemonSet, r record, policy metav1.DeletionPropagation) error {
+func (c clusterAdmission) tryDeletion(ctx context.Context, a admission.Attributes, source *appsv1.DaemonSet, r record, policy metav1.DeletionPropagation) error {
 	orphans, terminating := policy == metav1.DeletePropagationOrphan, source.DeletionTimestamp != nil
-	native, err := v.findCopy(ctx, source, r, orphans)
+	native, err := c.findCopy(ctx, source, r, orphans)
 	if err != nil {
 		return err
 	}
 	if native != nil && !r.owns(source, native) {
-		r = v.refreshed(ctx, source, r)
+		r = c.refreshed(ctx, source, r)
 	}
 	var copied *appsv1.DaemonSet
 	switch {
 	case native == nil:
 	case r.owns(source, native):
 		copied = native
-		copied.ResourceVersion = "" // a change of the status must not hide the verdict
+		copied.ResourceVersion = "" // a change of the status must not hide the decision
 	case !orphans && !terminating && native.Labels[sourceUIDLabel] == string(source.UID) && native.DeletionTimestamp == nil:
-		return v.forbidden(source, "its pods would keep running, because the copy is not known to be from this version of the DaemonSet. "+
-			`To keep them, delete it with "--cascade=orphan". To stop them, first run: `+v.adoptCommand(source))
+		return c.forbidden(source, "its pods would keep running, because the copy is not known to be from this version of the DaemonSet. "+
+			`To keep them, delete it with "--cascade=orphan". To stop them, first run: `+c.adoptCommand(source))
 	}
 	mayBeInFlight := orphans && r.Deletion != "" && r.Deletion != policy
 	r.setDeletion(policy)
 	planned := planDeletion(source, native, r)
 	// Orphaning is the way out of a stored deletion that the cluster has begun to refuse.
 	if !orphans || !terminating || planned.remove != nil {
-		if err := v.dryRunDeletion(ctx, a, v.storedAsRunning(source, copied), hostRequest(planned, copied, policy)); err != nil {
+		if err := c.dryRunDeletion(ctx, a, c.storedAsRunning(source, copied), hostRequest(planned, copied, policy)); err != nil {
 			return err
 		}
 	}
@@ -69,12 +69,12 @@ func (v verdict) tryDeletion(ctx context.Context, a admission.Attributes, source
 }
 
 // findCopy returns the native DaemonSet of a source's name, or nil. Without a RoleBinding, it fails only if pods would have to stop.
-func (v verdict) findCopy(ctx context.Context, source *appsv1.DaemonSet, r record, orphans bool) (*appsv1.DaemonSet, error) {
-	native, err := v.getNative(ctx, source.Namespace, source.Name)
+func (c clusterAdmission) findCopy(ctx context.Context, source *appsv1.DaemonSet, r record, orphans bool) (*appsv1.DaemonSet, error) {
+	native, err := c.getNative(ctx, source.Namespace, source.Name)
 	switch {
 	case !apierrors.IsForbidden(err):
 		return native, err
-	case !r.mayHaveCopy() || v.goesWithNamespace(ctx, source, err):
+	case !r.mayHaveCopy() || c.isDeletedWithNamespace(ctx, source, err):
 		return nil, nil
 	case orphans:
 		warn(ctx, fmt.Sprintf("Pinnace may not detach the copy of %q, so its pods keep running, but %s", source.Name, needsRepair))
@@ -96,42 +96,42 @@ func hostRequest(planned deletionPlan, copied *appsv1.DaemonSet, policy metav1.D
 	}
 }
 
-// dryRunDeletion asks for both verdicts at once, so that a collection behind a webhook takes as long as a native one. The author's
+// dryRunDeletion runs both admission checks at once, so that a collection behind a webhook takes as long as a native one. The author's
 // does not depend on the plan, which can change until the controller acts.
-func (v verdict) dryRunDeletion(ctx context.Context, a admission.Attributes, old *appsv1.DaemonSet, request deletionPlan) error {
+func (c clusterAdmission) dryRunDeletion(ctx context.Context, a admission.Attributes, old *appsv1.DaemonSet, request deletionPlan) error {
 	var hostErr error
 	var host sync.WaitGroup
-	host.Go(func() { hostErr = v.carryOut(ctx, request) })
-	authorErr := v.author.Mutate(ctx, a, nil, old)
+	host.Go(func() { hostErr = c.executeDeletion(ctx, request) })
+	authorErr := c.author.Mutate(ctx, a, nil, old)
 	if authorErr == nil {
-		authorErr = v.author.Validate(ctx, a, nil, old)
+		authorErr = c.author.Validate(ctx, a, nil, old)
 	}
 	host.Wait()
-	return preferAuthors(authorErr, hostErr)
+	return preferAuthorDenial(authorErr, hostErr)
 }
 
-// terminatingWrite judges an update of a source that is being deleted. No such update reaches the copy.
-func (v verdict) terminatingWrite(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
-	r, _ := v.key.verify(old)
+// terminatingWrite validates an update of a source that is being deleted. No such update reaches the copy.
+func (c clusterAdmission) terminatingWrite(ctx context.Context, a admission.Attributes, source, old *appsv1.DaemonSet) error {
+	r, _ := c.key.verify(old)
 	background := r.Deletion == metav1.DeletePropagationBackground
 	// A native DaemonSet would be gone, and an apply would create the next one.
 	expectsPods := background && awaitsOnlyController(old) && a.GetSubresource() == "" && slices.Equal(source.Finalizers, old.Finalizers) &&
 		apiequality.Semantic.DeepEqual(source.OwnerReferences, old.OwnerReferences)
 	if source.Generation != old.Generation || expectsPods {
-		return v.forbidden(source, "it is being deleted, so the change would not reach its pods. "+
+		return c.forbidden(source, "it is being deleted, so the change would not reach its pods. "+
 			`Apply it again once it is gone. To keep the pods of a copy that still exists, first delete it with "--cascade=orphan"`)
 	}
 	if !isExempt(a, source, old) {
-		if err := v.author.Validate(ctx, a, asNative(source), asNative(old)); err != nil {
+		if err := c.author.Validate(ctx, a, asNative(source), asNative(old)); err != nil {
 			return err
 		}
 	}
 	switch {
 	case hasFinalizer(old) && !hasFinalizer(source):
 		warnOfRemovedFinalizer(ctx, source.Name)
-	case background && awaitsOnlyController(source) && !awaitsOnlyController(old) && !v.isNamespaceEnding(ctx, source.Namespace):
-		// Removing its last finalizer deletes a native DaemonSet. That deletion has had its verdict.
-		native, err := v.getNative(ctx, source.Namespace, source.Name)
+	case background && awaitsOnlyController(source) && !awaitsOnlyController(old) && !c.isNamespaceTerminating(ctx, source.Namespace):
+		// Removing its last finalizer deletes a native DaemonSet. That deletion has passed admission.
+		native, err := c.getNative(ctx, source.Namespace, source.Name)
 		if err == nil && (native == nil || len(native.Finalizers) == 0) {
 			requestStateFrom(ctx).awaited.Store(source.Name, true)
 		}
