@@ -348,7 +348,7 @@ update-cli-reference: ## Regenerate docs/reference/cli.md; "make test-all" check
 
 .PHONY: update-pki-reference
 update-pki-reference: ## Regenerate docs/reference/pki-api.md; "make test-all" checks it
-	go test -vet=off ./pkg/generated/openapi -run='^TestPKIReference$$' -update-reference
+	go test -vet=off ./internal/pki/generated/openapi -run='^TestPKIReference$$' -update-reference
 
 .PHONY: verify-fmt update-fmt
 verify-fmt: ## Check Go formatting and import order

@@ -8,7 +8,7 @@
 
 source "$(dirname "$0")/lib.sh"
 
-minimums="pkg/apis,pkg/registry,internal/standalone,internal/kube/builtin,internal/pki/signers=${MINIMUM:-90}"
+minimums="pkg/apis,pkg/registry,internal/standalone,internal/kube/builtin,internal/pki/apis,internal/pki/registry,internal/pki/signers=${MINIMUM:-90}"
 minimums+=" internal/pki/ca=75 internal/cli/enrollment=75 internal/pki/records=75 internal/pki/revocation=75"
 minimums+=" internal/pki/acme=75 internal/pki/grants=75 internal/pki/grantstate=75 internal/pki/issuance=75"
 

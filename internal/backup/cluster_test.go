@@ -18,11 +18,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/etcd/paging"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // Keys of an installation with the default group suffix.
@@ -113,7 +113,7 @@ func TestCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			test(t, func(suffix string) testDatabase {
 				databases++
-				return testDatabase{Database{KV: embedded.KV(), Prefix: fmt.Sprint("/db", databases), GroupSuffix: suffix, Groups: registry.Groups()}, t}
+				return testDatabase{Database{KV: embedded.KV(), Prefix: fmt.Sprint("/db", databases), GroupSuffix: suffix, Groups: builtingroups.Aggregated()}, t}
 			})
 		})
 	}

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
@@ -25,7 +26,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 const credentialKey = "pki.pinnace.dev/acmecredentials/"
@@ -36,7 +36,7 @@ func inNewEtcd(t *testing.T) testDatabase {
 	embedded, err := etcd.Start(t.Context(), etcd.EmbeddedConfig{DataDir: t.TempDir(), CompactionInterval: -1})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, embedded.Close(context.WithoutCancel(t.Context()))) })
-	return testDatabase{Database{KV: embedded.KV(), Prefix: "/db", GroupSuffix: "pinnace.dev", Groups: registry.Groups()}, t}
+	return testDatabase{Database{KV: embedded.KV(), Prefix: "/db", GroupSuffix: "pinnace.dev", Groups: builtingroups.Aggregated()}, t}
 }
 
 // create stores credentials that cannot be read, as if they were encrypted.

@@ -22,10 +22,10 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
-// Groups returns the built-in groups that standalone mode serves by default, including those of pkg/registry. Their order is that
-// of discovery. The core group precedes events.k8s.io, which makes it the storage version of Events.
-func Groups() []registry.Group {
-	groups := slices.Concat(registry.Groups(), slices.DeleteFunc(standaloneregistry.Groups(), isWebhookGroup))
+// Groups returns the built-in groups that standalone mode serves by default, including those of pkg/registry and the given
+// ones. Their order is that of discovery. The core group precedes events.k8s.io, which makes it the storage version of Events.
+func Groups(more ...registry.Group) []registry.Group {
+	groups := slices.Concat(registry.Groups(), slices.DeleteFunc(standaloneregistry.Groups(), isWebhookGroup), more)
 	slices.SortFunc(groups, func(a, b registry.Group) int { return strings.Compare(cmp.Or(a.Name, "core"), cmp.Or(b.Name, "core")) })
 	return groups
 }
@@ -40,14 +40,14 @@ func isWebhookGroup(group registry.Group) bool {
 	return group.Name == admissionregistrationv1.GroupName
 }
 
-// Definitions returns the OpenAPI schemas of all built-in groups, including those of pkg/registry.
+// Definitions returns the OpenAPI schemas of the groups of this package and of pkg/registry.
 func Definitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 	all := openapi.GetOpenAPIDefinitions(ref)
 	maps.Copy(all, standaloneopenapi.GetOpenAPIDefinitions(ref))
 	return all
 }
 
-// Provides reports whether the storage function of a group comes from this package.
+// Provides reports whether the storage function of a group comes from this package or from pkg/registry.
 func Provides(group registry.Group) bool {
-	return slices.ContainsFunc(append(standaloneregistry.Groups(), coreWithoutServiceAccounts()), group.HasStorageOf)
+	return slices.ContainsFunc(append(Groups(), WebhookGroup(), coreWithoutServiceAccounts()), group.HasStorageOf)
 }

@@ -22,7 +22,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -153,7 +153,7 @@ func testWithoutEtcd(t *testing.T, cluster *rest.Config) {
 	j := newJournal()
 	extension := withJournals(map[string]*journal{"": j})
 	extension.Name, extension.OmitBuiltinAPIs = "reviews", true
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		if group.Name == authorizationv1.GroupName {
 			group.StandaloneOnly = false
 			extension.Groups = append(extension.Groups, group)

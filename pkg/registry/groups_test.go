@@ -22,8 +22,8 @@ import (
 	"k8s.io/apiserver/pkg/storage/storagebackend"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -33,7 +33,7 @@ import (
 func TestNamesAreUnique(t *testing.T) {
 	t.Parallel()
 	groups, names := map[string]bool{}, map[string]resource.Resource{}
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		if groups[group.Name] {
 			t.Errorf("group %q is registered twice", group.Name)
 		}
@@ -127,7 +127,7 @@ func deps(t *testing.T, group registry.Group, err error) registry.Deps {
 
 func TestStorageHasEveryDeclaredEndpoint(t *testing.T) {
 	t.Parallel()
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		t.Run(group.GroupVersion().String(), func(t *testing.T) {
 			t.Parallel()
 			endpoints, err := group.Storage(deps(t, group, nil))
@@ -184,7 +184,7 @@ func checkNames(t *testing.T, endpoint rest.Storage, singular string, shortNames
 func TestStorageErrorIsReturned(t *testing.T) {
 	t.Parallel()
 	unreachable := errors.New("unreachable")
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		if !slices.ContainsFunc(group.Resources, resource.Resource.Stored) {
 			continue
 		}

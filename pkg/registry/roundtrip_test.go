@@ -41,7 +41,7 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/rbac/install"
 	"sigs.k8s.io/randfill"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -60,7 +60,7 @@ type servedResource struct {
 
 func forEachResource(t *testing.T, body func(*testing.T, servedResource)) {
 	t.Helper()
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		for _, r := range group.Resources {
 			gv := group.GroupVersion()
 			t.Run(schema.GroupResource{Group: gv.Group, Resource: r.Plural}.String(), func(t *testing.T) {
@@ -86,7 +86,7 @@ func (r servedResource) mediaTypes() []string {
 func newScheme(t *testing.T) *scheme.Scheme {
 	t.Helper()
 	var groups []resource.Group
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		groups = append(groups, group.Group)
 	}
 	s, err := scheme.New(scheme.Native(groups), scheme.Options{CBOR: true})

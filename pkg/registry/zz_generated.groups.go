@@ -10,10 +10,8 @@ import (
 
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
-	"github.com/pinnace-io/pinnace/pkg/apis/pki"
 	appsrest "github.com/pinnace-io/pinnace/pkg/registry/apps/rest"
 	certificatesrest "github.com/pinnace-io/pinnace/pkg/registry/certificates/rest"
-	pkirest "github.com/pinnace-io/pinnace/pkg/registry/pki/rest"
 )
 
 // Groups lists every declared group, in package order.
@@ -38,21 +36,6 @@ func Groups() []Group {
 			Group: certificates.Group(),
 			Storage: func(deps Deps) (map[string]rest.Storage, error) {
 				return certificatesrest.Provider{
-					Scheme:        deps.Scheme,
-					GroupVersion:  deps.GroupVersion,
-					Clock:         deps.Clock,
-					Authorizer:    deps.Authorizer,
-					Rules:         deps.Rules,
-					Authenticator: deps.Authenticator,
-					Audiences:     deps.Audiences,
-					TTL:           deps.TTL,
-				}.Storage(deps.RESTOptions)
-			},
-		},
-		{
-			Group: pki.Group(),
-			Storage: func(deps Deps) (map[string]rest.Storage, error) {
-				return pkirest.Provider{
 					Scheme:        deps.Scheme,
 					GroupVersion:  deps.GroupVersion,
 					Clock:         deps.Clock,

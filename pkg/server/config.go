@@ -36,6 +36,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving/loopback"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage/capacity"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
@@ -45,7 +46,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -263,7 +263,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 		c.serving.Disconnect = config.DrainedNotify()
 	}
 
-	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(standalone.Definitions, c.Groups))
+	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(builtingroups.Definitions, c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = c.buildHandlerChain
 	config.LongRunningFunc = endpoints.LongRunning(c.Served)

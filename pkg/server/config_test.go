@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/etcd"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -174,7 +174,7 @@ func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 	c, err := NewConfig(t.Context(), optionsWithGroups(t, others))
 	require.NoError(t, err)
 	defer func() { _ = c.Close(t.Context()) }()
-	if len(c.Groups) != len(standalone.Groups())+1 || len(c.Groups) != len(c.Served) {
+	if len(c.Groups) != len(builtingroups.Standalone())+1 || len(c.Groups) != len(c.Served) {
 		t.Fatalf("got %d Groups and %d Served entries", len(c.Groups), len(c.Served))
 	}
 	if !c.Scheme.Recognizes(others.GroupVersion().WithKind("Ship")) {

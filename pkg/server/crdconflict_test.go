@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -46,7 +46,7 @@ func TestGroupServedByCRDs(t *testing.T) {
 		require.NoError(t, err)
 		m := aggregatedMode{Config: &Config{options: completed}, cluster: &rest.Config{Host: cluster.URL}}
 		toys := registry.Group{Group: resource.Group{Name: "toys.example.com", Version: c.versions[0].Name, Versions: c.versions}}
-		err = m.selectGroups(t.Context(), append(standalone.Groups(), toys))
+		err = m.selectGroups(t.Context(), append(builtingroups.Standalone(), toys))
 		if (err != nil) != c.conflict || (err != nil && !strings.Contains(err.Error(), "toys.example.com/v1 from CustomResourceDefinitions")) {
 			t.Errorf("%s: got %v, want conflict = %t", name, err, c.conflict)
 		}

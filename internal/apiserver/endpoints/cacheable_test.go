@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
@@ -21,7 +21,7 @@ import (
 func TestListCacheSkipsResourcesWithoutWatchCache(t *testing.T) {
 	t.Parallel()
 	var apis []API
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		apis = append(apis, API{Served: scheme.Native([]resource.Group{group.Group})[0], ServedAsStored: true})
 	}
 	cached := map[string]bool{}

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/kube-openapi/pkg/handler3"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -134,7 +134,7 @@ func TestOpenAPIIndexIsCached(t *testing.T) {
 // native returns all built-in groups under their native names.
 func native() []scheme.Served {
 	var groups []resource.Group
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		groups = append(groups, group.Group)
 	}
 	return scheme.Native(groups)

@@ -42,8 +42,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/apply"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
 	"github.com/pinnace-io/pinnace/internal/apiserver/storage"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/etcd"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -85,7 +85,7 @@ func newServerPair(t *testing.T) *serverPair {
 	config.ExternalAddress, config.LoopbackClientConfig = "localhost:443", &clientrest.Config{}
 	config.EffectiveVersion = compatibility.DefaultBuildEffectiveVersion()
 	config.AdmissionControl, config.Authorization.Authorizer = &pair.admitted, authorizerfactory.NewAlwaysAllowAuthorizer()
-	openapi.Apply(config, s, served, standalone.Definitions)
+	openapi.Apply(config, s, served, builtingroups.Definitions)
 	options := genericoptions.NewEtcdOptions(storagebackend.NewDefaultConfig("/registry", nil))
 	options.DefaultStorageMediaType = runtime.ContentTypeProtobuf
 	counted := storage.Wrap(backend.Decorator(), func(inner apistorage.Interface) apistorage.Interface {
@@ -100,7 +100,7 @@ func newServerPair(t *testing.T) *serverPair {
 
 	apps := slices.IndexFunc(served, func(group scheme.Served) bool { return group.As == appsv1.SchemeGroupVersion })
 	api := API{Served: served[apps], ServedAsStored: true}
-	api.Storage, err = standalone.Groups()[apps].Storage(registry.Deps{
+	api.Storage, err = builtingroups.Standalone()[apps].Storage(registry.Deps{
 		Scheme: s.Scheme, GroupVersion: api.As, Clock: clock.RealClock{}, RESTOptions: config.RESTOptionsGetter,
 	})
 	require.NoError(t, err)

@@ -28,7 +28,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/endpoints/openapi"
 	"github.com/pinnace-io/pinnace/internal/apiserver/fieldmanager/unvalidated"
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/parity/fuzz"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -41,7 +41,7 @@ func converters(t testing.TB) (s *scheme.Scheme, ours, upstream managedfields.Ty
 	s, err := scheme.New(native(), scheme.Options{})
 	require.NoError(t, err)
 	config := genericapiserver.NewConfig(s.Codecs)
-	openapi.Apply(config, s, native(), standalone.Definitions)
+	openapi.Apply(config, s, native(), builtingroups.Definitions)
 	converter, err := NewTypeConverter(config.OpenAPIV3Config, s, native(), patch.NewCostEstimator(nil))
 	require.NoError(t, err)
 	ours = converter
@@ -249,7 +249,7 @@ func BenchmarkManagedFields(b *testing.B) {
 
 func native() []scheme.Served {
 	var groups []resource.Group
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		groups = append(groups, group.Group)
 	}
 	return scheme.Native(groups)

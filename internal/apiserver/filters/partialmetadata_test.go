@@ -8,7 +8,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -18,7 +18,7 @@ import (
 func TestWithPartialMetadata(t *testing.T) {
 	t.Parallel()
 	var groups []resource.Group
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		groups = append(groups, group.Group)
 	}
 	s, err := scheme.New(scheme.Native(groups), scheme.Options{})

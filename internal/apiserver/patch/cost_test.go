@@ -23,7 +23,7 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/patch"
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -52,7 +52,7 @@ func withManagers(d *appsv1.DaemonSet) *appsv1.DaemonSet {
 }
 
 func sets() patch.Sets {
-	return patch.SetsOf(standalone.Definitions(func(string) spec.Ref { return spec.Ref{} }))
+	return patch.SetsOf(builtingroups.Definitions(func(string) spec.Ref { return spec.Ref{} }))
 }
 
 func namespaceWithFinalizers(finalizers int) *corev1.Namespace {

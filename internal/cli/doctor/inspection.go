@@ -21,8 +21,8 @@ import (
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -163,7 +163,7 @@ func (insp *inspection) groups(ctx context.Context) ([]group, error) {
 // suffixOf infers --api-group-suffix from a renamed group. It returns "" for a native or unknown group.
 func suffixOf(gv schema.GroupVersion) string {
 	first, suffix, _ := strings.Cut(gv.Group, ".")
-	for _, g := range standalone.Groups() {
+	for _, g := range builtingroups.Standalone() {
 		if native, _, _ := strings.Cut(g.Name, "."); native == first && g.Name != gv.Group {
 			return suffix
 		}

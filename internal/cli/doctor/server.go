@@ -6,7 +6,7 @@ package doctor
 import (
 	"strings"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -22,7 +22,7 @@ type Server struct {
 
 func (s *Server) groups() []registry.Group {
 	if s == nil {
-		return standalone.Groups()
+		return builtingroups.Standalone()
 	}
 	return s.Groups
 }

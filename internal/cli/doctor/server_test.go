@@ -10,8 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/cli/doctor"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
@@ -38,7 +38,7 @@ func TestCustomServer(t *testing.T) {
 		s := newFakeCluster([]any{availableAPIService(name), localAPIService("apps"), localAPIService("certificates.k8s.io")}, map[string]any{"/apis/" + name + "/v1/ships?limit=1": struct{}{}},
 			service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), serverPod(time.Hour))
 		s.forbidden = "update leases"
-		s.server = &doctor.Server{Name: "fleet", HasControllers: true, Groups: append(standalone.Groups(), registry.Group{Group: resource.Group{
+		s.server = &doctor.Server{Name: "fleet", HasControllers: true, Groups: append(builtingroups.Standalone(), registry.Group{Group: resource.Group{
 			Name: name, Version: "v2", Versions: test.versions,
 			Resources: []resource.Resource{{Plural: "ships", Verbs: list}, {Plural: "ports", Verbs: list}},
 		}})}

@@ -15,17 +15,16 @@ import (
 	"k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
-	"github.com/pinnace-io/pinnace/pkg/generated/openapi"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // Write writes a schema for each kind that aggregated mode serves with a group suffix, and returns their number. The files are
 // dir/GROUP/KIND_VERSION.json in lower case, as in the catalogs of CRD schemas.
 func Write(dir, suffix string) (count int, _ error) {
-	all := definitions(openapi.GetOpenAPIDefinitions(spec.MustCreateRef))
-	for _, group := range registry.Groups() {
+	all := definitions(builtingroups.Definitions(spec.MustCreateRef))
+	for _, group := range builtingroups.Aggregated() {
 		gv := schema.GroupVersion{Group: kubegroups.WithSuffix(group.Name, suffix), Version: group.Version}
 		if err := os.MkdirAll(filepath.Join(dir, gv.Group), 0o755); err != nil {
 			return count, err

@@ -27,9 +27,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/registry/pki/acmecredential"
+	credentialstorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/acmecredential/storage"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential"
-	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
 )
 
 const credentialsResource = "acmecredentials"

@@ -18,8 +18,8 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 
 	"github.com/pinnace-io/pinnace/internal/pki/csr"
+	"github.com/pinnace-io/pinnace/internal/pki/registry/pki/certificateissuance"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
-	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance"
 )
 
 const (

@@ -25,10 +25,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	issuancestorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/certificateissuance/storage"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 )
 
 // approvalAnnotation is the audit annotation that says what approved a request.

@@ -29,12 +29,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	issuancestorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/certificateissuance/storage"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
-	issuancestorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificateissuance/storage"
 )
 
 // world stands in for etcd, the revocations and a grant. Its hook lets a test change them while a request is in flight.

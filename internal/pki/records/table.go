@@ -15,9 +15,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/registry/pki/issuedcertificate"
+	recordstorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/issuedcertificate/storage"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate"
-	recordstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/issuedcertificate/storage"
 )
 
 // Tables shows StateRetired in the tables of IssuedCertificates. It is safe for concurrent use.

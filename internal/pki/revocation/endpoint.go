@@ -29,10 +29,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	"github.com/pinnace-io/pinnace/internal/pki/registry/pki/certificaterevocation"
+	"github.com/pinnace-io/pinnace/internal/pki/registry/pki/certificaterevocation/storage"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
-	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation"
-	"github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
 )
 
 const (

@@ -36,11 +36,11 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	revocationstorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/certificaterevocation/storage"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/generated/clientset/fake"
-	revocationstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/certificaterevocation/storage"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
-	credentialstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/acmecredential/storage"
+	credentialstorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/acmecredential/storage"
 )
 
 func (s *Services) newACME() (*acme.Server, error) {

@@ -19,10 +19,10 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
+	tokenstorage "github.com/pinnace-io/pinnace/internal/pki/registry/pki/enrollmenttoken/storage"
 	"github.com/pinnace-io/pinnace/internal/pki/revocation"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
-	tokenstorage "github.com/pinnace-io/pinnace/pkg/registry/pki/enrollmenttoken/storage"
 )
 
 // ExtendEndpoints adds issuance, recording, revocation, CRLs and enrollment to the storage of a group, which is given by

@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/standalone"
 )
@@ -477,7 +478,7 @@ func cell(cells []*Value, at int) *Value {
 func servedGroups() map[string][]string {
 	groups := map[string][]string{}
 	// kube-apiserver's ServiceAccounts also have tokens.
-	for _, group := range standalone.WithoutServiceAccounts(standalone.Groups()) {
+	for _, group := range standalone.WithoutServiceAccounts(builtingroups.Standalone()) {
 		if !kubegroups.Contains(group.Name) {
 			continue
 		}

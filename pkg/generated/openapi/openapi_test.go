@@ -32,6 +32,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
@@ -40,7 +41,9 @@ import (
 )
 
 // builtinGroups includes the standalone groups, whose generated definitions are checked here too.
-func builtinGroups() []registry.Group { return append(standalone.Groups(), standalone.WebhookGroup()) }
+func builtinGroups() []registry.Group {
+	return append(builtingroups.Standalone(), standalone.WebhookGroup())
+}
 
 // served returns the definition names of every resource's client-facing types, and of the types that all API servers use.
 func served(t *testing.T) []string {
@@ -97,7 +100,7 @@ func upstreamDir(t *testing.T) string {
 func withoutEnums(t *testing.T) common.GetOpenAPIDefinitions {
 	t.Helper()
 	featuregatetesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, features.OpenAPIEnums, false)
-	return utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(standalone.Definitions)
+	return utilopenapi.GetOpenAPIDefinitionsWithoutDisabledFeatures(builtingroups.Definitions)
 }
 
 func readJSON(t *testing.T, name string, into any) {
@@ -212,7 +215,7 @@ func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	ours := schemaFunctions(t, "zz_generated.openapi.go")
 	maps.Copy(ours, schemaFunctions(t, "../../../internal/standalone/generated/openapi/zz_generated.openapi.go"))
 	upstream := schemaFunctions(t, filepath.Join(upstreamDir(t), "pkg", "generated", "openapi", "zz_generated.openapi.go"))
-	definitions := standalone.Definitions(func(string) spec.Ref { return spec.Ref{} })
+	definitions := builtingroups.Definitions(func(string) spec.Ref { return spec.Ref{} })
 	if len(ours) != len(definitions) {
 		t.Errorf("got %d schema functions, want one for each of the %d definitions", len(ours), len(definitions))
 	}
@@ -234,7 +237,7 @@ func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 
 func TestNoUnusedDefinitions(t *testing.T) {
 	t.Parallel()
-	definitions := standalone.Definitions(func(name string) spec.Ref { return spec.MustCreateRef("#/" + name) })
+	definitions := builtingroups.Definitions(func(name string) spec.Ref { return spec.MustCreateRef("#/" + name) })
 	reached := map[string]bool{}
 	for queue := served(t); len(queue) > 0; queue = queue[1:] {
 		name := queue[0]

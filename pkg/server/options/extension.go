@@ -11,16 +11,17 @@ import (
 	"slices"
 	"strings"
 
+	"example.com/fleet/pkg/controller"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -90,7 +91,7 @@ type Controller struct {
 
 // AllGroups returns the enabled built-in API groups, followed by e.Groups.
 func (e Extension) AllGroups() []registry.Group {
-	builtin := slices.DeleteFunc(standalone.Groups(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
+	builtin := slices.DeleteFunc(builtingroups.Standalone(), func(group registry.Group) bool { return e.OmitBuiltinAPIs && !group.StandaloneOnly })
 	return append(builtin, e.Groups...)
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/discovery"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
@@ -179,7 +179,7 @@ func discovered(r resource.Resource) map[string]any {
 func TestDiscoveryAggregated(t *testing.T) {
 	t.Parallel()
 	want := map[string]map[string]map[string]any{}
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		want[group.Name] = map[string]map[string]any{}
 		for _, r := range group.Resources {
 			want[group.Name][r.Plural] = discovered(r)

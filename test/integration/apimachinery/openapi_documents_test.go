@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -124,7 +125,7 @@ func servedPrefixes() []string {
 
 // isServedResource reports whether the path below a group version is empty or starts with a served resource.
 func isServedResource(name string) bool {
-	groups := standalone.WithoutServiceAccounts(standalone.Groups()) // kube-apiserver's also have tokens
+	groups := standalone.WithoutServiceAccounts(builtingroups.Standalone()) // kube-apiserver's also have tokens
 	return name == "" || slices.ContainsFunc(groups, func(group registry.Group) bool {
 		return slices.ContainsFunc(group.Resources, func(r resource.Resource) bool { return r.Plural == name })
 	})

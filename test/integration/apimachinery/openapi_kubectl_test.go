@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
@@ -124,7 +124,7 @@ func TestOpenAPIResources(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	var want, got []string
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		for _, r := range group.Resources {
 			line := []string{r.Plural, strings.Join(r.ShortNames, ","), group.GroupVersion().String(), strconv.FormatBool(r.Namespaced), r.Kind,
 				strings.Join(r.Verbs, ","), strings.Join(r.Categories, ",")}

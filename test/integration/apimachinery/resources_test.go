@@ -22,9 +22,9 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
@@ -239,7 +239,7 @@ func examples() map[string]example {
 var servedGroups, upstreamGroups = namedGroups()
 
 func namedGroups() (served, upstream []string) {
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		if group.Name == "" {
 			continue
 		}
@@ -252,7 +252,7 @@ func namedGroups() (served, upstream []string) {
 }
 
 func versionOf(name string) string {
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		if group.Name == name {
 			return group.Version
 		}
@@ -301,7 +301,7 @@ func (s servedResource) object(name string, body map[string]any) map[string]any 
 func everyResource(t *testing.T, body func(*testing.T, servedResource, example)) {
 	t.Helper()
 	rows := examples()
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		for _, r := range group.Resources {
 			if !r.Stored() {
 				continue // this resource stores no objects

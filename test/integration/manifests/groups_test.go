@@ -13,15 +13,15 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
 // Every group served in aggregated mode has an APIService that Pinnace may modify.
 func TestGroupsHaveAPIServices(t *testing.T) {
 	t.Parallel()
 	var want []string
-	for _, group := range registry.Groups() {
+	for _, group := range builtingroups.Aggregated() {
 		name, _, _ := strings.Cut(group.Name, ".")
 		want = append(want, group.Version+"."+name+".pinnace.dev")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/envtest"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -21,7 +22,7 @@ func TestWrappedEndpointsFailStartup(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{csrs + "/status", "certificaterevocations", issuances, "enrollmenttokens"} {
 		t.Run(name, func(t *testing.T) {
-			groups := registry.Groups()
+			groups := builtingroups.Aggregated()
 			for i, group := range groups {
 				groups[i].Storage = func(deps registry.Deps) (map[string]rest.Storage, error) {
 					storage, err := group.Storage(deps)

@@ -70,8 +70,8 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -98,7 +98,7 @@ func serve(t *testing.T, rename func(string) string) []servedGroup {
 	t.Helper()
 	var groups []servedGroup
 	var names []scheme.Served
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		as := schema.GroupVersion{Group: rename(group.Name), Version: group.Version}
 		groups = append(groups, servedGroup{Group: group, as: as, indexOptions: map[string]indexOptions{}})
 		names = append(names, scheme.Served{Group: group.Group, As: as})

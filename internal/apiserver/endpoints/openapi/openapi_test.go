@@ -18,7 +18,7 @@ import (
 	openapiutil "k8s.io/kube-openapi/pkg/util"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
-	"github.com/pinnace-io/pinnace/internal/standalone"
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -29,7 +29,7 @@ func newConfig(t *testing.T, served []scheme.Served) (*genericapiserver.Config, 
 	s, err := scheme.New(served, scheme.Options{})
 	require.NoError(t, err)
 	config := genericapiserver.NewConfig(s.Codecs)
-	Apply(config, s, served, standalone.Definitions)
+	Apply(config, s, served, builtingroups.Definitions)
 	return config, openapinamer.NewDefinitionNamer(s.Scheme)
 }
 
@@ -51,7 +51,7 @@ func kindsOf(t *testing.T, extensions spec.Extensions) []string {
 
 func definitionNames() []string {
 	var names []string
-	for name := range standalone.Definitions(func(path string) spec.Ref { return spec.Ref{} }) {
+	for name := range builtingroups.Definitions(func(path string) spec.Ref { return spec.Ref{} }) {
 		names = append(names, name)
 	}
 	slices.Sort(names)
@@ -237,7 +237,7 @@ func TestOpenAPIInfo(t *testing.T) {
 
 func native() []scheme.Served {
 	var groups []resource.Group
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		groups = append(groups, group.Group)
 	}
 	return scheme.Native(groups)

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	_ "github.com/pinnace-io/pinnace/internal/apiserver/customresources" // declares the traits of definitions
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
-	"github.com/pinnace-io/pinnace/internal/standalone"
 )
 
 // The tests of priorityOf check which writes the rules select. They depend on this file's imports for the declarations.
@@ -37,7 +37,7 @@ func TestDeclaredTraits(t *testing.T) {
 		"RoleBinding":               {Essential: true},
 	}
 	objects := map[string]runtime.Object{"CustomResourceDefinition": &apiextensions.CustomResourceDefinition{}, "no example": nil}
-	for _, group := range standalone.Groups() {
+	for _, group := range builtingroups.Standalone() {
 		for _, r := range group.Resources {
 			custom := &unstructured.Unstructured{}
 			custom.SetGroupVersionKind(group.GroupVersion().WithKind(r.Kind))
