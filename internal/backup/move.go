@@ -10,8 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -26,12 +24,8 @@ import (
 )
 
 const (
-	// MoveFlag is the server's flag that runs a Move.
-	MoveFlag = "--move-embedded-etcd"
 	// moveKey exists below the target's prefix until a move is complete. It holds the claim that the CA keys get.
 	moveKey = "rollback.pinnace.dev/move"
-	// movedPrefix starts the name under which the embedded database stays. Unlike replacedPrefix, no restore consults it.
-	movedPrefix = "moved-"
 	// moveTimeout limits each request to the target, whose client would otherwise wait for as long as it is unavailable.
 	moveTimeout = time.Minute
 )
@@ -53,17 +47,11 @@ func (m Move) key(relative string) string { return m.Prefix + "/" + relative }
 
 func (m Move) recordKey() string { return etcdkeys.Binding(m.Prefix, pkiv1alpha1.GroupName) }
 
-// WasMoved reports whether a data directory has the remains of an embedded database that a move has replaced.
-func WasMoved(dataDir string) bool {
-	entries, _ := os.ReadDir(filepath.Join(dataDir, datadir.EtcdDir)) // it may not exist
-	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool { return strings.HasPrefix(entry.Name(), movedPrefix) })
-}
-
 // Check fails if the target has the incomplete data of a move.
 func (m Move) Check(ctx context.Context) error {
 	unfinished, err := m.unfinished(ctx)
 	if err == nil && unfinished != nil {
-		return fmt.Errorf("the move to %s in %s is not complete: start the server that had the embedded etcd, with %s", m.Prefix, m.Target, MoveFlag)
+		return fmt.Errorf("the move to %s in %s is not complete: start the server that had the embedded etcd, with %s", m.Prefix, m.Target, datadir.MoveFlag)
 	}
 	return err
 }
@@ -87,7 +75,7 @@ func (m Move) Run(ctx context.Context) error {
 	}
 	if unfinished == nil || binding.ParseClaim(unfinished).Database != claim.Database {
 		if err := m.checkUnused(ctx, claim); err != nil {
-			return fmt.Errorf("%s: %w", MoveFlag, err)
+			return fmt.Errorf("%s: %w", datadir.MoveFlag, err)
 		}
 	}
 	var marker []byte
@@ -97,7 +85,7 @@ func (m Move) Run(ctx context.Context) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("%s: %w", MoveFlag, err)
+		return fmt.Errorf("%s: %w", datadir.MoveFlag, err)
 	}
 	if err := keys.Swap(ctx, claim, binding.ParseClaim(marker)); err != nil {
 		return err
@@ -185,7 +173,7 @@ func (m Move) copyDatabase(ctx context.Context, embedded *etcd.Embedded, claim b
 // finish can be repeated. It sets the embedded database aside, so that no backup takes it for the server's data.
 func (m Move) finish(ctx context.Context, marker []byte) error {
 	dir := filepath.Join(m.DataDir, datadir.EtcdDir)
-	aside := filepath.Join(dir, movedPrefix+time.Now().UTC().Format(timeLayout))
+	aside := filepath.Join(dir, datadir.MovedPrefix+time.Now().UTC().Format(timeLayout))
 	if err := rename(etcddatadir.ToMemberDir(dir), aside); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
@@ -195,6 +183,6 @@ func (m Move) finish(ctx context.Context, marker []byte) error {
 	if err := target.commit(ctx, startup, clientv3.OpDelete(m.key(moveKey))); err != nil {
 		return err
 	}
-	m.Progress.printf("Moved the database to %s in %s. You can delete %s, and remove %s", m.Prefix, m.Target, dir, MoveFlag)
+	m.Progress.printf("Moved the database to %s in %s. You can delete %s, and remove %s", m.Prefix, m.Target, dir, datadir.MoveFlag)
 	return nil
 }

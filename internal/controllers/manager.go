@@ -25,7 +25,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
 	"github.com/pinnace-io/pinnace/internal/controllers/roleaggregation"
 	"github.com/pinnace-io/pinnace/internal/etcd/changes"
-	pkicontrollers "github.com/pinnace-io/pinnace/internal/pki/controllers"
 )
 
 // Config configures a Manager.
@@ -43,14 +42,22 @@ type Config struct {
 	// SteadyClock decides when expired bootstrap tokens are deleted. It defaults to the system clock.
 	SteadyClock clock.PassiveClock
 
-	// CSR holds the certificate controllers. It may be nil.
-	CSR *pkicontrollers.Controllers
+	// CSR holds the controllers that approve and sign CSRs. It may be nil.
+	CSR *Elected
 	// LeaderElection, if set, runs the CSR controllers on one replica at a time. Other controllers run on every replica.
 	LeaderElection *LeaderElectionConfig
 	// WaitForWrites, if set, blocks until all in-flight writes have completed. Set it only if the server has a single replica.
 	WaitForWrites func(context.Context)
 	// NamespaceDelay, with WaitForWrites, is the time before a deleted namespace is emptied.
 	NamespaceDelay time.Duration
+}
+
+// Elected is a controller that runs on one replica at a time. Its functions must return when their context is done.
+type Elected struct {
+	// Lead is called each time this replica becomes the leader.
+	Lead func(context.Context)
+	// Run, if set, runs on every replica. It must call elect, which takes part in the election.
+	Run func(ctx context.Context, elect func(context.Context))
 }
 
 type runFunc func(context.Context)
@@ -93,28 +100,23 @@ func New(c Config) (*Manager, error) {
 	if c.CSR == nil {
 		return m, nil
 	}
-	return m, m.addCSR(c.LeaderElection, c.CSR)
+	return m, m.addElected(c.LeaderElection, *c.CSR)
 }
 
-// NewForCSRs returns a Manager that runs only the certificate controllers.
-func NewForCSRs(election *LeaderElectionConfig, csr *pkicontrollers.Controllers) (*Manager, error) {
+// NewLeaderElected returns a Manager that runs only one controller. If election is nil, this replica is always the leader.
+func NewLeaderElected(election *LeaderElectionConfig, controller Elected) (*Manager, error) {
 	m := &Manager{serverStarted: make(chan struct{})}
-	return m, m.addCSR(election, csr)
+	return m, m.addElected(election, controller)
 }
 
-func (m *Manager) addCSR(election *LeaderElectionConfig, csr *pkicontrollers.Controllers) error {
-	elect, err := m.leaderElected(election, csr.Lead)
-	m.controllers = append(m.controllers, func(ctx context.Context) { csr.Run(ctx, elect) })
+func (m *Manager) addElected(election *LeaderElectionConfig, controller Elected) error {
+	elect, err := m.leaderElected(election, controller.Lead)
+	if controller.Run == nil {
+		m.controllers = append(m.controllers, elect)
+	} else {
+		m.controllers = append(m.controllers, func(ctx context.Context) { controller.Run(ctx, elect) })
+	}
 	return err
-}
-
-// NewLeaderElected returns a Manager that calls fn each time this replica becomes the leader. If election is nil, fn is called
-// once. fn must return when its context is done.
-func NewLeaderElected(election *LeaderElectionConfig, fn func(context.Context)) (*Manager, error) {
-	m := &Manager{serverStarted: make(chan struct{})}
-	elect, err := m.leaderElected(election, fn)
-	m.controllers = []runFunc{elect}
-	return m, err
 }
 
 // leaderElected wraps fn so that it runs only on the leader, unless election is nil. Call it at most once per Manager.

@@ -266,7 +266,7 @@ func (m aggregatedMode) addSigners(ctx context.Context, auth delegatedauth.Confi
 	if err != nil {
 		return err
 	}
-	manager, err := controllers.NewForCSRs(m.leaderElection(name), csr)
+	manager, err := controllers.NewLeaderElected(m.leaderElection(name), controllers.Elected{Lead: csr.Lead, Run: csr.Run})
 	if err != nil {
 		return err
 	}

@@ -39,12 +39,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	etcdrollback "github.com/pinnace-io/pinnace/internal/etcd/rollback"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
-	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/services"
 	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
@@ -130,7 +130,7 @@ type components struct {
 	// handlers delays closing the dependencies.
 	handlers *runningHandlers
 	// rollback stops the server if external etcd goes back in time.
-	rollback *rollback.Monitor
+	rollback *etcdrollback.Monitor
 
 	// postStartHooks is a slice, and not a map as in k8s.io/apiserver, so that /readyz lists the hooks in a stable order.
 	postStartHooks   []postStartHook

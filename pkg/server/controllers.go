@@ -22,7 +22,7 @@ import (
 // Each controller name has its own Lease. With a shared Lease, a replica that lacks the controller could become the leader during
 // a rollout, and the controller would not run anywhere.
 func (c *Config) addLeaderElected(name string, runController func(context.Context)) error {
-	manager, err := controllers.NewLeaderElected(c.mode.leaderElection(name), runController)
+	manager, err := controllers.NewLeaderElected(c.mode.leaderElection(name), controllers.Elected{Lead: runController})
 	if err != nil {
 		return err
 	}

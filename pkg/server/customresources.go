@@ -20,7 +20,7 @@ import (
 
 // delegation holds what the main server shares with the server of custom resources.
 type delegation struct {
-	storage storage.Config
+	storage storage.Applied
 	groups  endpoints.DelegatedGroups
 }
 

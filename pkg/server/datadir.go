@@ -36,7 +36,7 @@ func (c *Config) openDataDir(ctx context.Context) (err error) {
 	}
 	if o.Cluster == nil && o.Embedded() && !o.Test.IgnoreLosses {
 		err := binding.DataDir(o.DataDir).CheckEmbedded(ctx)
-		if errors.Is(err, binding.ErrOtherDatabase) && backup.WasMoved(o.DataDir) {
+		if errors.Is(err, binding.ErrOtherDatabase) && datadir.WasMoved(o.DataDir) {
 			return fmt.Errorf("the database of %s was moved to external etcd: set --etcd-servers and --etcd-prefix as for the move", o.DataDir)
 		} else if err != nil {
 			return err

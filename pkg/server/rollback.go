@@ -9,6 +9,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	etcdrollback "github.com/pinnace-io/pinnace/internal/etcd/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/pki/steadyclock"
 )
@@ -69,7 +70,7 @@ func (c *Config) statePrefix() string {
 }
 
 func (c *Config) monitorRollbacks(ctx context.Context, external *etcd.External) (err error) {
-	if c.rollback, err = rollback.NewMonitor(ctx, external.KV(), c.statePrefix()); err != nil {
+	if c.rollback, err = etcdrollback.NewMonitor(ctx, external.KV(), c.statePrefix()); err != nil {
 		return err
 	}
 	c.tasks = append(c.tasks, c.rollback.Poll)

@@ -15,7 +15,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
 	"github.com/pinnace-io/pinnace/internal/authn"
 	"github.com/pinnace-io/pinnace/internal/etcd"
-	"github.com/pinnace-io/pinnace/internal/pki/rollback"
+	etcdrollback "github.com/pinnace-io/pinnace/internal/etcd/rollback"
 	"github.com/pinnace-io/pinnace/pkg/registry/dependency"
 )
 
@@ -59,7 +59,7 @@ func (s *Server) watchBackend(ctx context.Context, cancel context.CancelCauseFun
 	}
 	select {
 	case <-wentBack:
-		cancel(rollback.ErrWentBack)
+		cancel(etcdrollback.ErrWentBack)
 	case err, failed := <-s.backend.Err():
 		if failed {
 			cancel(fmt.Errorf("etcd stopped: %w", err))

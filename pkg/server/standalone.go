@@ -29,7 +29,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/authn"
 	"github.com/pinnace-io/pinnace/internal/authz"
 	"github.com/pinnace-io/pinnace/internal/authz/rbac"
-	"github.com/pinnace-io/pinnace/internal/backup"
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/controllers/roleaggregation"
 	"github.com/pinnace-io/pinnace/internal/etcd"
@@ -87,7 +86,7 @@ func (m standaloneMode) prepareCertificates(ctx context.Context) (_ genericoptio
 	})
 	if errors.Is(err, binding.ErrOtherDatabase) && config.Etcd != nil && datadir.HasDatabase(m.options.DataDir) {
 		err = fmt.Errorf("%w, and %s has an embedded one: add %s to move it to this etcd, or remove --etcd-servers",
-			binding.ErrOtherDatabase, m.options.DataDir, backup.MoveFlag)
+			binding.ErrOtherDatabase, m.options.DataDir, datadir.MoveFlag)
 	}
 	if err != nil {
 		return servingCert, err
@@ -314,7 +313,10 @@ func (m standaloneMode) addControllers(ctx context.Context, closeIdle func()) er
 	}
 	config := controllers.Config{
 		ClientConfig: m.coreClientConfig(), Informers: m.Informers, Enabled: m.runsController,
-		CSR: csr, LeaderElection: m.leaderElection("certificates"), SteadyClock: m.steadyClock,
+		LeaderElection: m.leaderElection("certificates"), SteadyClock: m.steadyClock,
+	}
+	if csr != nil {
+		config.CSR = &controllers.Elected{Lead: csr.Lead, Run: csr.Run}
 	}
 	if config.CustomKinds, err = m.newCustomKinds(); err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)

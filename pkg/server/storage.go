@@ -20,7 +20,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/etcd"
 )
 
-func (c *Config) applyStorage() error {
+func (c *Config) applyStorage() (err error) {
 	c.tasks = append(c.tasks, c.capacity.Run)
 	c.capacity.MaxBodyBytes = c.Generic.MaxRequestBodyBytes
 	c.capacity.Items = itemcount.NewCounter(c.Scheme.Scheme, apiextensions.Scheme, clientscheme.Scheme) // the last has the test kinds
@@ -29,7 +29,7 @@ func (c *Config) applyStorage() error {
 		c.Generic.RESTOptionsGetter = noStorage{}
 		return nil
 	}
-	c.delegation.storage = storage.Config{
+	c.delegation.storage, err = storage.Config{
 		Etcd:       *c.options.Etcd,
 		Scheme:     c.Scheme,
 		Served:     c.Served,
@@ -38,8 +38,8 @@ func (c *Config) applyStorage() error {
 		QuotaBytes: c.options.QuotaBytes,
 		Cached:     c.decorateStorage(c.backend.Decorator(), true),
 		Uncached:   c.decorateStorage(c.backend.Uncached(), false),
-	}
-	return c.delegation.storage.ApplyTo(c.Generic)
+	}.ApplyTo(c.Generic)
+	return err
 }
 
 // openEtcd starts the embedded etcd or connects to the external one, and waits until it is ready.

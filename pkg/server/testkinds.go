@@ -56,7 +56,7 @@ func (c *Config) openTestKinds(server *genericapiserver.GenericAPIServer) ([]*ge
 		return nil, nil
 	}
 	cached, uncached := c.testKindStorage(c.backend.Decorator()), c.testKindStorage(c.backend.Uncached())
-	return c.testKinds.Open(server, c.delegation.storage.ForTestKinds(c.Generic, cached, uncached))
+	return c.testKinds.Open(server, c.delegation.storage.Foreign(c.Generic, cached, uncached))
 }
 
 // dropUnavailable removes the resources that the Kubernetes version or the feature gates of a test server lack.

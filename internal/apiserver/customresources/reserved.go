@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/admission"
 
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 )
 
@@ -25,7 +25,7 @@ type reservedGroups map[string]bool
 
 func newReservedGroups(served []scheme.Served) reservedGroups {
 	// Replicas exchange their CA keys under keyrings.pinnace.dev.
-	groups := reservedGroups{apiextensions.GroupName: true, pkiv1alpha1.GroupVersion.Group: true, "keyrings.pinnace.dev": true}
+	groups := reservedGroups{apiextensions.GroupName: true, kubegroups.PKI: true, "keyrings.pinnace.dev": true}
 	// If this group were in discovery, the CLI would assign pki.pinnace.dev to it, and could no longer revoke certificates.
 	groups["certificates.pinnace.dev"] = true
 	for _, group := range served {

@@ -91,10 +91,11 @@ func newServerPair(t *testing.T) *serverPair {
 	counted := storage.Wrap(backend.Decorator(), func(inner apistorage.Interface) apistorage.Interface {
 		return watchCounter{inner, &pair.storageWatches}
 	})
-	require.NoError(t, storage.Config{
+	_, err = storage.Config{
 		Etcd: *options, Scheme: s, Served: served, Backend: backend,
 		Cached: apply.WithoutNeedlessPruning(storage.WithNameTrigger(storage.WithSharedWatches(patch.WithCostLimit(counted)))),
-	}.ApplyTo(config))
+	}.ApplyTo(config)
+	require.NoError(t, err)
 	server, err := config.Complete(nil).New("test", genericapiserver.NewEmptyDelegate())
 	require.NoError(t, err)
 

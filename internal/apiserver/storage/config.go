@@ -18,7 +18,6 @@ import (
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
 	"k8s.io/apiserver/pkg/storage/etcd3/metrics"
 
-	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/kube/storagetraits"
@@ -42,7 +41,7 @@ type Config struct {
 }
 
 // ApplyTo configures each resource to be stored in its storage version, under the same keys as in kube-apiserver.
-func (c Config) ApplyTo(config *genericapiserver.Config) error {
+func (c Config) ApplyTo(config *genericapiserver.Config) (Applied, error) {
 	encoding := serverstorage.NewDefaultResourceEncodingConfig(c.Scheme.Scheme)
 	enabled := serverstorage.NewResourceConfig()
 	for _, group := range c.Served {
@@ -64,10 +63,10 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	c.shareStorage(factory)
 	c.storeAsJSON(factory)
 	if err := applyEncryption(etcdOptions, config); err != nil {
-		return fmt.Errorf("--encryption-provider-config: %w", err)
+		return Applied{}, fmt.Errorf("--encryption-provider-config: %w", err)
 	}
 	if err := etcdOptions.ApplyWithStorageFactoryTo(factory, config); err != nil {
-		return err
+		return Applied{}, err
 	}
 	if reloading, ok := config.ResourceTransformers.(healthz.HealthChecker); ok {
 		addEncryptionChecks(config, reloading)
@@ -89,7 +88,7 @@ func (c Config) ApplyTo(config *genericapiserver.Config) error {
 	registeredQuota().source.Store(&quotaOf)
 	external, _ := c.Backend.(*etcd.External)
 	registeredEndpoints().external.Store(external)
-	return nil
+	return Applied{c}, nil
 }
 
 func (c Config) etcdOptions(config *genericapiserver.Config) genericoptions.EtcdOptions {
@@ -99,9 +98,11 @@ func (c Config) etcdOptions(config *genericapiserver.Config) genericoptions.Etcd
 	return o
 }
 
+// Applied stores further resources, with the encryption configuration that ApplyTo has loaded.
+type Applied struct{ Config }
+
 // WithCodec returns the options of resources that are not in c.Scheme. They are stored under <group>/<resource> with a watch cache.
-// Call it after ApplyTo, which loads the encryption configuration.
-func (c Config) WithCodec(config *genericapiserver.Config, codec runtime.Codec, versioner runtime.GroupVersioner) generic.RESTOptionsGetter {
+func (c Applied) WithCodec(config *genericapiserver.Config, codec runtime.Codec, versioner runtime.GroupVersioner) generic.RESTOptionsGetter {
 	o := c.etcdOptions(config)
 	o.StorageConfig.Codec, o.StorageConfig.EncodeVersioner = codec, versioner
 	factory := &genericoptions.SimpleStorageFactory{StorageConfig: o.StorageConfig}
@@ -111,10 +112,17 @@ func (c Config) WithCodec(config *genericapiserver.Config, codec runtime.Codec, 
 	}
 }
 
-// ForTestKinds returns the storage of kinds that bring their own keys and encodings. Call it after ApplyTo.
-func (c Config) ForTestKinds(config *genericapiserver.Config, cached, uncached generic.StorageDecorator) testkinds.Storage {
+// Foreign is the storage of kinds that bring their own keys and encodings.
+type Foreign struct {
+	Etcd genericoptions.EtcdOptions
+	// RESTOptions adds encryption and the watch cache to the keys and encodings of a factory.
+	RESTOptions func(serverstorage.StorageFactory) generic.RESTOptionsGetter
+}
+
+// Foreign returns that storage, with decorators of its own.
+func (c Applied) Foreign(config *genericapiserver.Config, cached, uncached generic.StorageDecorator) Foreign {
 	o := c.etcdOptions(config)
-	return testkinds.Storage{Etcd: o, RESTOptions: func(factory serverstorage.StorageFactory) generic.RESTOptionsGetter {
+	return Foreign{Etcd: o, RESTOptions: func(factory serverstorage.StorageFactory) generic.RESTOptionsGetter {
 		return restOptionsGetter{
 			RESTOptionsGetter: o.CreateRESTOptionsGetter(factory, config.ResourceTransformers),
 			cached:            cached, uncached: uncached, etcd: &o,

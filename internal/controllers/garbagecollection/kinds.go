@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/discovery"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customkinds"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 )
 
 type kind struct {
@@ -58,7 +58,7 @@ func discover(ctx context.Context, client discovery.ServerResourcesInterfaceWith
 	}
 	return found, each(preferred, catalog, func(k *kind, verbs metav1.Verbs) {
 		k.watched = k.resource.Resource != "events" && // Events are numerous and expire on their own
-			k.Group != pkiv1alpha1.GroupName && // IssuedCertificates are numerous, and the server deletes them itself
+			k.Group != kubegroups.PKI && // IssuedCertificates are numerous, and the server deletes them itself
 			!slices.ContainsFunc([]string{"delete", "list", "watch"}, func(verb string) bool { return !slices.Contains(verbs, verb) })
 		found[k.GroupVersionKind] = k
 	})

@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/controllers/metadatalist"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 )
 
 const (
@@ -53,7 +53,7 @@ func (o *ownerResolver) find(ctx context.Context, reference metav1.OwnerReferenc
 	switch {
 	case found != nil:
 		return newObject(kind, found), nil
-	case err == nil && (kind.proxied() || (kind.Group == pkiv1alpha1.GroupName && o.collector.catalog.Proxies())):
+	case err == nil && (kind.proxied() || (kind.Group == kubegroups.PKI && o.collector.catalog.Proxies())):
 		return nil, o.collector.confirmServer(ctx, kind)
 	case err == nil && kind.definition != nil:
 		return nil, o.collector.confirmDefinition(ctx, kind)

@@ -19,8 +19,8 @@ import (
 	aggregatorscheme "k8s.io/kube-aggregator/pkg/apiserver/scheme"
 	"k8s.io/kubernetes/pkg/generated/openapi"
 
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/controllers/garbagecollection"
-	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 )
 
@@ -78,7 +78,7 @@ type localDelegate struct {
 // ListedPaths is not empty, because kube-aggregator would then omit the delegate's OpenAPI v2 document.
 func (localDelegate) ListedPaths() []string { return []string{"/openapi/v2"} }
 
-func (k *kinds) openAggregator(main *genericapiserver.GenericAPIServer, storage testkinds.Storage) error {
+func (k *kinds) openAggregator(main *genericapiserver.GenericAPIServer, storage pinnacestorage.Foreign) error {
 	config := genericapiserver.NewRecommendedConfig(aggregatorscheme.Codecs)
 	config.BuildHandlerChainFunc = func(handler http.Handler, _ *genericapiserver.Config) http.Handler { return handler }
 	config.EnableIndex, config.EnableMetrics, config.EnableProfiling = false, false, false

@@ -41,6 +41,7 @@ import (
 	storagerest "k8s.io/kubernetes/pkg/registry/storage/rest"
 	storagemigrationrest "k8s.io/kubernetes/pkg/registry/storagemigration/rest"
 
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
 
@@ -56,7 +57,7 @@ func groupNames() []string {
 // provider creates the enabled registries of one group.
 type provider func(serverstorage.APIResourceConfigSource, generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error)
 
-func (k *kinds) providers(storage testkinds.Storage) []provider {
+func (k *kinds) providers(storage pinnacestorage.Foreign) []provider {
 	authorizer := k.Generic.Authorization.Authorizer
 	return []provider{
 		k.openCore,
@@ -127,7 +128,7 @@ func (c withoutOwn) ResourceEnabled(r schema.GroupVersionResource) bool {
 	return c.APIResourceConfigSource.ResourceEnabled(r) && !slices.Contains(c.own, r)
 }
 
-func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage testkinds.Storage) (all []*genericapi.APIGroupVersion, _ error) {
+func (k *kinds) open(server *genericapiserver.GenericAPIServer, storage pinnacestorage.Foreign) (all []*genericapi.APIGroupVersion, _ error) {
 	config := kubeapiserver.NewStorageFactoryConfigEffectiveVersion(server.EffectiveVersion)
 	config.APIResourceConfig = k.enabled
 	factory, err := config.Complete(&storage.Etcd).New()
@@ -210,13 +211,13 @@ func newGroup(name string) (genericapiserver.APIGroupInfo, map[string]rest.Stora
 }
 
 // apiServices stores APIServices, which have their own scheme.
-func apiServices(storage testkinds.Storage) provider {
+func apiServices(storage pinnacestorage.Foreign) provider {
 	return func(enabled serverstorage.APIResourceConfigSource, _ generic.RESTOptionsGetter) (genericapiserver.APIGroupInfo, error) {
 		return apiservicerest.NewRESTStorage(enabled, apiServiceStorage(storage), false), nil
 	}
 }
 
-func apiServiceStorage(storage testkinds.Storage) generic.RESTOptionsGetter {
+func apiServiceStorage(storage pinnacestorage.Foreign) generic.RESTOptionsGetter {
 	config, gv := storage.Etcd.StorageConfig, apiregistrationv1.SchemeGroupVersion
 	config.Codec, config.EncodeVersioner = aggregatorscheme.Codecs.LegacyCodec(gv), gv
 	return storage.RESTOptions(&genericoptions.SimpleStorageFactory{StorageConfig: config})

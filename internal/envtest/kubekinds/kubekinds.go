@@ -32,6 +32,7 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/node"
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 )
@@ -115,7 +116,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 }
 
 // completeComponents creates the components that need the server's complete configuration.
-func (k *kinds) completeComponents(server *genericapiserver.GenericAPIServer, storage testkinds.Storage) error {
+func (k *kinds) completeComponents(server *genericapiserver.GenericAPIServer, storage pinnacestorage.Foreign) error {
 	var errs [2]error
 	if k.aggregator != nil {
 		errs[0] = k.openAggregator(server, storage)

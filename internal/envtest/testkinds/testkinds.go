@@ -20,11 +20,9 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
-	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
-	serverstorage "k8s.io/apiserver/pkg/server/storage"
 	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/rest"
@@ -32,6 +30,7 @@ import (
 	"k8s.io/kube-openapi/pkg/common"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
+	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
@@ -107,13 +106,6 @@ type Server struct {
 	Discovery aggregated.ResourceManager
 }
 
-// Storage connects registries to the server's etcd.
-type Storage struct {
-	Etcd genericoptions.EtcdOptions
-	// RESTOptions adds encryption and the watch cache to the keys and encodings of a factory.
-	RESTOptions func(serverstorage.StorageFactory) generic.RESTOptionsGetter
-}
-
 // OpenAPI describes the Go types of the kinds.
 type OpenAPI struct {
 	Definitions common.GetOpenAPIDefinitions
@@ -158,7 +150,7 @@ type Parts struct {
 	NamespaceDelay time.Duration
 
 	// Open creates the registries, and has the server destroy them.
-	Open func(*genericapiserver.GenericAPIServer, Storage) ([]*genericapi.APIGroupVersion, error)
+	Open func(*genericapiserver.GenericAPIServer, pinnacestorage.Foreign) ([]*genericapi.APIGroupVersion, error)
 	// Serves reports, after Open, whether kube-apiserver would serve one of Server.OwnResources.
 	Serves func(schema.GroupVersionResource) bool
 	// Bootstrap creates the initial objects. The server is ready only after it has returned.

@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	etcddatadir "go.etcd.io/etcd/server/v3/storage/datadir"
 )
@@ -37,6 +39,19 @@ func Exists(path string) bool {
 func HasDatabase(dataDir string) bool {
 	dir := filepath.Join(dataDir, EtcdDir)
 	return Exists(etcddatadir.ToMemberDir(dir)) || Exists(formerDir(dir))
+}
+
+const (
+	// MoveFlag is the server's flag that moves the embedded database to external etcd.
+	MoveFlag = "--move-embedded-etcd"
+	// MovedPrefix starts the name under which that database stays in EtcdDir. No restore consults it.
+	MovedPrefix = "moved-"
+)
+
+// WasMoved reports whether a data directory has the remains of an embedded database that a move has replaced.
+func WasMoved(dataDir string) bool {
+	entries, _ := os.ReadDir(filepath.Join(dataDir, EtcdDir)) // it may not exist
+	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool { return strings.HasPrefix(entry.Name(), MovedPrefix) })
 }
 
 // HasCA reports whether a server's data directory has the certificate or the key of the server's CA.

@@ -10,6 +10,9 @@ import (
 	"strings"
 )
 
+// PKI is the native name of the private CA's group.
+const PKI = "pki.pinnace.dev"
+
 // Named returns the names of kube-apiserver's API groups in discovery order. The core group is not included.
 func Named() []string {
 	return []string{
@@ -25,7 +28,7 @@ func Contains(group string) bool { return group == "" || slices.Contains(Named()
 
 // Renameable reports whether --api-group-suffix applies to a group. It applies to Kubernetes groups and to Pinnace's PKI group,
 // but not to out-of-tree groups.
-func Renameable(group string) bool { return Contains(group) || group == "pki.pinnace.dev" }
+func Renameable(group string) bool { return Contains(group) || group == PKI }
 
 // WithSuffix returns the name under which a group is served with --api-group-suffix. For example, the suffix example.com turns
 // certificates.k8s.io into certificates.example.com. The name is unchanged if suffix is empty or the group is not [Renameable].

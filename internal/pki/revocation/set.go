@@ -128,6 +128,9 @@ func (s *Set) get(name string) *entry {
 	return s.byName[name]
 }
 
+// IsRevoked reports whether Lookup finds a revocation.
+func (s *Set) IsRevoked(certificate *x509.Certificate) bool { return s.Lookup(certificate) != nil }
+
 // Lookup returns the revocation that applies to a certificate, or nil. It matches by issuer and serial number, not by
 // fingerprint, because the certificate's holder can change the fingerprint by altering an ECDSA signature.
 //

@@ -20,6 +20,11 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
+const (
+	pollPeriod  = time.Second
+	pollTimeout = 5 * time.Second
+)
+
 var (
 	errEarlierAdmin = errors.New("the admin certificate is from before a restore that may have lost its revocation; " +
 		"use admin.kubeconfig in the data directory")

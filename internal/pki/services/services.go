@@ -24,6 +24,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	etcdrollback "github.com/pinnace-io/pinnace/internal/etcd/rollback"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
 	"github.com/pinnace-io/pinnace/internal/pki/acme"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
@@ -68,7 +69,7 @@ type Config struct {
 	Clock, SteadyClock clock.PassiveClock
 	Scheme             *scheme.Scheme
 	// Rollback is nil for embedded etcd.
-	Rollback *rollback.Monitor
+	Rollback *etcdrollback.Monitor
 }
 
 // Services holds the state that the endpoints, the signers and authentication share.
@@ -110,7 +111,7 @@ func New(c Config) (*Services, error) {
 	s.updateAuthorities = func() {}
 	s.grants = &grantstate.Inventory{Server: &grantstate.Server{Catalog: s.catalog, Revocations: s.revocations, Hold: c.Hold, Clock: c.Clock}}
 	if !c.EmbeddedEtcd {
-		s.revocations.BeforeRelist = c.Rollback.BeforeRelist(c.Hold)
+		s.revocations.BeforeRelist = c.Rollback.BeforeRelist(c.Hold.DetectRestore)
 	}
 	client, err := s.client("certificate-records")
 	if err != nil {

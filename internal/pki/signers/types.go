@@ -6,6 +6,8 @@ package signers
 import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
 // The apiVersion and kind of the file.
@@ -15,7 +17,7 @@ const (
 )
 
 // OwnAuthority is the name of the server's own CA. No entry in Configuration.Authorities can have this name.
-const OwnAuthority = "pinnace"
+const OwnAuthority = keyring.OwnAuthority
 
 // Configuration is the content of the --signers-config file.
 type Configuration struct {

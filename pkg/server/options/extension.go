@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"example.com/fleet/pkg/controller"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation"

@@ -21,6 +21,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/certs"
 )
 
+// OwnAuthority is the name of the CA that a standalone server has for its own certificates.
+const OwnAuthority = "pinnace"
+
 // MaxStaleness is how long a replica may keep trusting the keys of the server's own CA before it must check them against etcd.
 const MaxStaleness = 10 * time.Second
 

@@ -16,7 +16,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 // revokedSuffix is the suffix of a marker file that exists while a revoked admin or serving key pair is being removed. Without
@@ -25,8 +24,7 @@ const revokedSuffix = ".revoked"
 
 // Revocations is the current set of revocations.
 type Revocations interface {
-	// Lookup returns the revocation of a certificate, or nil.
-	Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation
+	IsRevoked(certificate *x509.Certificate) bool
 	// Changed returns a channel that is closed by the next change.
 	Changed() <-chan struct{}
 }
@@ -56,7 +54,7 @@ func (m *Manager) replaceRevoked(ctx context.Context, revocations Revocations) e
 	defer m.mu.Unlock()
 	var revoked bool
 	for leaf, certificate := range map[string]*x509.Certificate{"admin": m.bundle.Admin.Certificate, "serving": m.bundle.Serving.Certificate} {
-		if revocations.Lookup(certificate) == nil {
+		if !revocations.IsRevoked(certificate) {
 			continue
 		}
 		revoked = true

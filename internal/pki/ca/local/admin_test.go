@@ -9,16 +9,12 @@ import (
 	"testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
 type oneRevocation struct{ revoked *x509.Certificate }
 
-func (r oneRevocation) Lookup(certificate *x509.Certificate) *pkiv1alpha1.CertificateRevocation {
-	if certificate.Equal(r.revoked) {
-		return &pkiv1alpha1.CertificateRevocation{}
-	}
-	return nil
+func (r oneRevocation) IsRevoked(certificate *x509.Certificate) bool {
+	return certificate.Equal(r.revoked)
 }
 
 func (oneRevocation) Changed() <-chan struct{} { return nil }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // Authorities gives the signers access to the CAs in the data directory. It is not safe for concurrent use.
@@ -33,7 +32,7 @@ func (m *Manager) Authorities() *Authorities {
 func (a *Authorities) Own() servercerts.KeyPair {
 	a.manager.mu.Lock()
 	defer a.manager.mu.Unlock()
-	a.staged[signers.OwnAuthority] = a.manager.Ring()
+	a.staged[keyring.OwnAuthority] = a.manager.Ring()
 	return a.manager.bundle.CA
 }
 
@@ -69,7 +68,7 @@ func (a *Authorities) Create(ctx context.Context, authority string, ring keyring
 
 // Commit records the staged key rings of the named CAs and of the server's own CA as the ones in use.
 func (a *Authorities) Commit(_ context.Context, authorities []string) {
-	a.loaded = map[string]keyring.Ring{signers.OwnAuthority: a.staged[signers.OwnAuthority]}
+	a.loaded = map[string]keyring.Ring{keyring.OwnAuthority: a.staged[keyring.OwnAuthority]}
 	for _, authority := range authorities {
 		a.loaded[authority] = a.staged[authority]
 	}
@@ -79,7 +78,7 @@ func (a *Authorities) Commit(_ context.Context, authorities []string) {
 func (a *Authorities) Sync(ctx context.Context) (changed bool, _ error) {
 	errs := []error{a.manager.syncOwn(ctx)}
 	for authority, loaded := range a.loaded {
-		if authority == signers.OwnAuthority {
+		if authority == keyring.OwnAuthority {
 			changed = changed || a.manager.Ring().Revision != loaded.Revision
 			continue
 		}
@@ -91,7 +90,7 @@ func (a *Authorities) Sync(ctx context.Context) (changed bool, _ error) {
 
 // Update stores a new revision of a key ring. For the server's own CA, it also reissues the certificates that depend on the CA.
 func (a *Authorities) Update(ctx context.Context, authority string, ring keyring.Ring) error {
-	if authority != signers.OwnAuthority {
+	if authority != keyring.OwnAuthority {
 		return a.manager.rings.update(ctx, authority, ring)
 	}
 	a.manager.mu.Lock()

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -41,7 +41,7 @@ func TestSyncReportsRotationsByOtherReplicas(t *testing.T) {
 		require.NoError(t, err)
 		authorities.Commit(t.Context(), []string{"web"})
 	}
-	for _, name := range []string{"web", signers.OwnAuthority} {
+	for _, name := range []string{"web", keyring.OwnAuthority} {
 		reload()
 		if changed, err := authorities.Sync(t.Context()); changed || err != nil {
 			t.Errorf("Sync = %t, %v before the rotation of %s; want false", changed, err, name)
@@ -63,9 +63,9 @@ func TestSyncReportsRotationsByOtherReplicas(t *testing.T) {
 func TestRunLoadsTheCAOfOtherReplicas(t *testing.T) {
 	t.Parallel()
 	leader, follower := newManagers(t)
-	replaced, err := leader.Ring().Replaced(signers.OwnAuthority, time.Now())
+	replaced, err := leader.Ring().Replaced(keyring.OwnAuthority, time.Now())
 	require.NoError(t, err)
-	require.NoError(t, leader.Authorities().Update(t.Context(), signers.OwnAuthority, replaced))
+	require.NoError(t, leader.Authorities().Update(t.Context(), keyring.OwnAuthority, replaced))
 	clientCA, err := follower.ClientCA(t.Context())
 	require.NoError(t, err)
 	serving, err := dynamiccertificates.NewStaticCertKeyContent("serving", follower.bundle.Serving.CertPEM, follower.bundle.Serving.KeyPEM)

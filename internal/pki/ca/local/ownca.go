@@ -19,7 +19,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 const (
@@ -40,13 +39,13 @@ func (m *Manager) Replacement() (id string, loadedAt time.Time) {
 
 // ensure updates the CA and then the certificates that the CA issues. The caller holds mu.
 func (m *Manager) ensure(ctx context.Context) (*servercerts.Bundle, *keyring.Ring, error) {
-	if err := m.rings.prepare(ctx, signers.OwnAuthority); err != nil {
+	if err := m.rings.prepare(ctx, keyring.OwnAuthority); err != nil {
 		return nil, nil, err
 	}
 	if err := m.removeRevoked(); err != nil {
 		return nil, nil, err
 	}
-	ring, found, err := m.rings.dir(signers.OwnAuthority).Load(ctx)
+	ring, found, err := m.rings.dir(keyring.OwnAuthority).Load(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -55,7 +54,7 @@ func (m *Manager) ensure(ctx context.Context) (*servercerts.Bundle, *keyring.Rin
 		if _, err := servercerts.Ensure(ctx, m.config); err != nil {
 			return nil, nil, err
 		}
-		if ring, _, err = m.rings.dir(signers.OwnAuthority).Load(ctx); err != nil {
+		if ring, _, err = m.rings.dir(keyring.OwnAuthority).Load(ctx); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -77,18 +76,18 @@ func (m *Manager) ensure(ctx context.Context) (*servercerts.Bundle, *keyring.Rin
 func (m *Manager) loadUnexpired(ctx context.Context) (keyring.Ring, error) {
 	for {
 		now := m.config.Clock.Now()
-		ring, err := m.rings.load(ctx, signers.OwnAuthority)
-		if err != nil || !ring.IsGenerated(signers.OwnAuthority) || now.Before(ring.Active().NotAfter()) {
+		ring, err := m.rings.load(ctx, keyring.OwnAuthority)
+		if err != nil || !ring.IsGenerated(keyring.OwnAuthority) || now.Before(ring.Active().NotAfter()) {
 			return ring, err
 		}
 		var next keyring.Ring
 		if _, staged := ring.Pending(); staged {
 			next, err = ring.Switched(now), m.archive(ctx, ring.Active())
 		} else {
-			next, err = ring.Staged(signers.OwnAuthority, now)
+			next, err = ring.Staged(keyring.OwnAuthority, now)
 		}
 		if err == nil {
-			err = m.rings.update(ctx, signers.OwnAuthority, next)
+			err = m.rings.update(ctx, keyring.OwnAuthority, next)
 		}
 		if err != nil && !errors.Is(err, keyring.ErrConflict) {
 			return keyring.Ring{}, fmt.Errorf("replacing the expired CA: %w", err)
@@ -113,7 +112,7 @@ func (m *Manager) syncOwn(ctx context.Context) (err error) {
 		began := time.Now()
 		readCtx, cancel := context.WithTimeout(ctx, syncTimeout)
 		defer cancel()
-		remote, err := m.rings.shared.get(readCtx, signers.OwnAuthority)
+		remote, err := m.rings.shared.get(readCtx, keyring.OwnAuthority)
 		if err != nil {
 			return err
 		}

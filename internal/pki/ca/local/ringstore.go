@@ -15,7 +15,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // AuthoritiesDir is the subdirectory of Config.Dir that holds the generated CAs of signers.
@@ -41,7 +40,7 @@ func newRingStore(root string) *ringStore {
 }
 
 func (s *ringStore) dir(authority string) keyring.Dir {
-	if authority == signers.OwnAuthority {
+	if authority == keyring.OwnAuthority {
 		return keyring.Dir(s.root)
 	}
 	return keyring.Dir(filepath.Join(s.root, AuthoritiesDir, authority))
@@ -107,7 +106,7 @@ func (s *ringStore) load(ctx context.Context, authority string) (keyring.Ring, e
 
 // exchange compares the local key ring with the one in etcd, overwrites the older with the newer, and returns the newer.
 func (s *ringStore) exchange(ctx context.Context, authority string, local keyring.Ring) (keyring.Ring, error) {
-	if authority == signers.OwnAuthority {
+	if authority == keyring.OwnAuthority {
 		s.shared.useKeyOf(local)
 	}
 	for {
@@ -158,7 +157,7 @@ func (s *ringStore) update(ctx context.Context, authority string, next keyring.R
 		if remote.found && !follows(remote.Ring) {
 			return keyring.ErrConflict
 		}
-		if authority == signers.OwnAuthority && next.SharingEpoch > local.SharingEpoch {
+		if authority == keyring.OwnAuthority && next.SharingEpoch > local.SharingEpoch {
 			next.PreviousSharingKey = local.SharingKey
 		} else if err := s.shared.put(ctx, authority, next, remote); err != nil {
 			return err

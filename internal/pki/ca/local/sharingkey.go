@@ -16,7 +16,6 @@ import (
 	"slices"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 const (
@@ -115,7 +114,7 @@ func (s *sharedRings) handOver(ctx context.Context, ownRing keyring.Ring) (hando
 
 // receiveKey switches to a new sharing key that another replica has stored in etcd, next to the server's own CA.
 func (s *sharedRings) receiveKey(ctx context.Context) error {
-	stored, _, err := s.readEnvelope(ctx, signers.OwnAuthority)
+	stored, _, err := s.readEnvelope(ctx, keyring.OwnAuthority)
 	previous := s.key.Load()
 	if err != nil || stored.Epoch <= previous.epoch {
 		return err

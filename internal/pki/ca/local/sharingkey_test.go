@@ -15,7 +15,6 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
@@ -40,13 +39,13 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 		require.NoError(t, err)
 		leaked, leakedDir, snapshot := leader.Bundle(), copyOf(t, leader), maps.Clone(kv.values)
 
-		next, err := leader.Ring().Replaced(signers.OwnAuthority, time.Now())
+		next, err := leader.Ring().Replaced(keyring.OwnAuthority, time.Now())
 		require.NoError(t, err)
 		if crash {
-			require.NoError(t, leader.rings.update(t.Context(), signers.OwnAuthority, next))
+			require.NoError(t, leader.rings.update(t.Context(), keyring.OwnAuthority, next))
 			leader, err = start(leader.config.Dir)
 		} else {
-			err = leader.Authorities().Update(t.Context(), signers.OwnAuthority, next)
+			err = leader.Authorities().Update(t.Context(), keyring.OwnAuthority, next)
 		}
 		require.NoError(t, err)
 		nextWeb, err := web.Replaced("web", time.Now())
@@ -66,7 +65,7 @@ func TestReplacementExcludesCopiesOfTheDirectory(t *testing.T) {
 		}
 		old, _, err := keyring.Dir(leakedDir).Load(t.Context())
 		require.NoError(t, err)
-		for _, name := range []string{signers.OwnAuthority, "web"} {
+		for _, name := range []string{keyring.OwnAuthority, "web"} {
 			stored, _, err := leader.rings.shared.readEnvelope(t.Context(), name)
 			require.NoError(t, err)
 			if _, err := (sharingKey{secret: old.SharingKey}).open(stored.Ring, name); err == nil {

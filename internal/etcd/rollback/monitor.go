@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
+// Package rollback notices that an external etcd has gone back in time, as it does when it is restored from a snapshot.
 package rollback
 
 import (
@@ -45,8 +46,8 @@ type Monitor struct {
 	done   chan struct{}
 
 	mu sync.Mutex
-	// hold is nil if the server has no grants.
-	hold *Hold
+	// detectRestore is nil if the server has no grants.
+	detectRestore func(ctx context.Context, now time.Time, wentBack bool) error
 }
 
 // observation is etcd's revision, and the value of wentBackKey.
@@ -69,15 +70,15 @@ func (m *Monitor) Done() <-chan struct{} { return m.done }
 // Stale reports whether the server refuses requests because etcd has gone back. The receiver may be nil.
 func (m *Monitor) Stale() bool { return m != nil && m.stale.Load() }
 
-// BeforeRelist returns the hook for the revocations of a server that has grants. That server stops only once the hold
-// is stored, because its next process cannot tell that etcd went back.
-func (m *Monitor) BeforeRelist(hold Hold) func(ctx context.Context, wentBack bool) error {
-	m.hold = &hold
+// BeforeRelist returns the hook for the revocations of a server that has grants. That server stops only once
+// detectRestore has stored the hold, because its next process cannot tell that etcd went back.
+func (m *Monitor) BeforeRelist(detectRestore func(ctx context.Context, now time.Time, wentBack bool) error) func(context.Context, bool) error {
+	m.detectRestore = detectRestore
 	return func(ctx context.Context, wentBack bool) error {
 		if wentBack || m.stale.Load() {
 			return m.stop(ctx)
 		}
-		return hold.DetectRestore(ctx, time.Now(), false)
+		return detectRestore(ctx, time.Now(), false)
 	}
 }
 
@@ -131,8 +132,8 @@ func (m *Monitor) stop(ctx context.Context) error {
 // report always stores the hold, because an earlier report can be from a server without grants. It leaves that report, because a
 // second one would restart its server again.
 func (m *Monitor) report(ctx context.Context) error {
-	if m.hold != nil {
-		if err := m.hold.DetectRestore(ctx, time.Now(), true); err != nil {
+	if m.detectRestore != nil {
+		if err := m.detectRestore(ctx, time.Now(), true); err != nil {
 			return err
 		}
 	}

@@ -38,12 +38,6 @@ func (e *scriptedEtcd) Put(_ context.Context, _, value string, _ ...clientv3.OpO
 	return &clientv3.PutResponse{}, nil
 }
 
-type unavailableEtcd struct{ clientv3.KV }
-
-func (unavailableEtcd) Get(context.Context, string, ...clientv3.OpOption) (*clientv3.GetResponse, error) {
-	return nil, context.DeadlineExceeded
-}
-
 func TestMonitor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		etcd := &scriptedEtcd{revisions: []int64{10}}
@@ -67,7 +61,7 @@ func TestMonitor(t *testing.T) {
 		restarted := start()
 		expect("the replica that saw no low revision", second, true, 10)
 		expect("the restarted replica", restarted, false, 10)
-		withGrants.BeforeRelist(Hold{KV: unavailableEtcd{}})
+		withGrants.BeforeRelist(func(context.Context, time.Time, bool) error { return context.DeadlineExceeded })
 		expect("a server that cannot store its hold", withGrants, false, 10)
 		if etcd.writes != 1 {
 			t.Errorf("got %d reports, want 1", etcd.writes)
