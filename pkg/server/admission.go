@@ -23,10 +23,6 @@ import (
 // CRDs and custom resources have a server of their own, and internal/apiserver/customresources puts its checks around this chain.
 // For a generated kind with a CRD schema, internal/apiserver/endpoints/documents wraps it too, but admits whatever it admits.
 func (c *Config) buildAdmissionChain(policyParameters, namedPlugins, quota admission.Interface) admission.Interface {
-	// A custom server can turn admission off, but projection never signs a write without its permission check.
-	if namedPlugins == nil && len(c.options.DaemonSetNamespaces) == 0 {
-		return nil
-	}
 	var steps []admission.Interface
 	if c.enrollment != nil {
 		steps = append(steps, c.enrollment.Admission())

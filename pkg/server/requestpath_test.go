@@ -211,3 +211,17 @@ func (s openedStorage) GetRESTOptions(resource schema.GroupResource, example run
 	})
 	return o, err
 }
+
+// A program can turn the admission plugins off, but not the steps that limit tokens and grants.
+func TestGuardsOutliveTheAdmissionPlugins(t *testing.T) {
+	t.Parallel()
+	c := newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) { o.Admission = nil }))
+	defer func() { require.NoError(t, c.Close(t.Context())) }()
+	var got []string
+	if chain := c.Generic.AdmissionControl; chain != nil {
+		got = admissionSteps(reflect.ValueOf(chain))
+	}
+	if diff := cmp.Diff([]string{"grants.lifetimePlugin", "grantstate.Admission", "replacement.Guard"}, got); diff != "" {
+		t.Errorf("admission steps (-want +got):\n%s", diff)
+	}
+}

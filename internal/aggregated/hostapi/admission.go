@@ -24,7 +24,7 @@ const recheckInterval = 30 * time.Second
 // default informers, they also sync on host clusters older than Kubernetes 1.36. Call it before the plugins are initialized,
 // because a factory keeps the first informer that is registered for each type.
 func RegisterAdmissionInformers(factory informers.SharedInformerFactory, o *genericoptions.AdmissionOptions) {
-	if !slices.Contains(o.RecommendedPluginOrder, mutating.PluginName) || slices.Contains(o.DisablePlugins, mutating.PluginName) ||
+	if o == nil || !slices.Contains(o.RecommendedPluginOrder, mutating.PluginName) || slices.Contains(o.DisablePlugins, mutating.PluginName) ||
 		!utilfeature.DefaultFeatureGate.Enabled(features.MutatingAdmissionPolicy) {
 		return
 	}
