@@ -33,7 +33,7 @@ func optimizations() []optimization {
 		{"Interning", "internal/etcd/storage.go", "codec, decoder = f.pool.Wrap(codec, decoder)", ""},
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
-		{"Direct records", "internal/pki/services/endpoints.go", "s.csrRecords.direct = &issuances", ""},
+		{"Direct records", "internal/pki/privateca/endpoints.go", "s.csrRecords.direct = &issuances", ""},
 		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
 	}
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
+	"github.com/pinnace-io/pinnace/internal/pki/privateca"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
-	"github.com/pinnace-io/pinnace/internal/pki/services"
 	"github.com/pinnace-io/pinnace/internal/pki/signersflag"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -80,7 +80,7 @@ func (c *Config) applyCertificateServices(ctx context.Context) error {
 	if err := c.openSteadyClock(ctx, hold); err != nil {
 		return err
 	}
-	c.certificates, err = services.New(services.Config{
+	c.certificates, err = privateca.New(privateca.Config{
 		Group:             served.Group,
 		CSRGroup:          csrs.Group,
 		ClientConfig:      c.controllerClientConfig,

@@ -45,7 +45,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	localca "github.com/pinnace-io/pinnace/internal/pki/ca/local"
 	"github.com/pinnace-io/pinnace/internal/pki/grants"
-	"github.com/pinnace-io/pinnace/internal/pki/services"
+	"github.com/pinnace-io/pinnace/internal/pki/privateca"
 	"github.com/pinnace-io/pinnace/internal/version"
 	"github.com/pinnace-io/pinnace/pkg/apis/podtemplate"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -88,7 +88,7 @@ type Config struct {
 	capacity  *capacity.Guard
 	importers []*crdimport.Importer
 	// certificates is nil if the server does not serve CSRs.
-	certificates *services.Services
+	certificates *privateca.Services
 	// enrollment is nil in aggregated mode, and if certificates is.
 	enrollment *grants.Service
 	// steadyClock is nil if certificates is.

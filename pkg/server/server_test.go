@@ -29,7 +29,7 @@ import (
 	restclient "k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/pki/services"
+	"github.com/pinnace-io/pinnace/internal/pki/privateca"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
@@ -212,7 +212,7 @@ func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
 	const status = "certificatesigningrequests/status"
 	generated := &csrstorage.StatusREST{}
 	storage := map[string]rest.Storage{status: generated}
-	certificates, err := services.New(services.Config{
+	certificates, err := privateca.New(privateca.Config{
 		Group: "pki.pinnace.dev", EmbeddedEtcd: true, ClientConfig: func() *restclient.Config { return &restclient.Config{Host: "unused.invalid"} },
 	})
 	require.NoError(t, err)

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package services assembles the components that back the pki.pinnace.dev API on every replica: issuance, records,
+// Package privateca assembles the components that back the pki.pinnace.dev API on every replica: issuance, records,
 // revocations and CRLs. Package controllers has the components that run only on the leader.
-package services
+package privateca
 
 import (
 	"context"
