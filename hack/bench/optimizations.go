@@ -34,7 +34,7 @@ func optimizations() []optimization {
 		{"Derived page counts", "internal/etcd/inprocess/count.go",
 			"s.gate.counts.Add(listID{string(r.RangeEnd), readRevision(r, response)}, keyCount{r.Key, response.Count})", ""},
 		{"Direct records", "internal/pki/privateca/endpoints.go", "s.csrRecords.direct = &issuances", ""},
-		{"In-process requests", "pkg/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
+		{"In-process requests", "internal/server/handlerchain.go", "c.attachLoopback(handler, config)", ""},
 	}
 }
 

@@ -27,7 +27,7 @@ func TestGoAwayChance(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newConfig(t, newAggregatedOptions(t, func(o *options.Options) { require.NoError(t, o.Parse(test.args)) }))
 			defer func() { require.NoError(t, c.Close(t.Context())) }()
-			if got := c.serving.GoAway.Chance; got != test.want {
+			if got := c.core.Serving.GoAway.Chance; got != test.want {
 				t.Errorf("got the chance %v, want %v", got, test.want)
 			}
 		})

@@ -8,14 +8,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/registry/generic"
@@ -23,8 +20,8 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	clientrest "k8s.io/client-go/rest"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
-	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 )
 
@@ -97,10 +94,10 @@ func TestWrappedStorageIsServedPerRequest(t *testing.T) {
 		port.Add(1)
 	}
 
-	client, err := clientrest.HTTPClientFor(s.loopback)
+	client, err := clientrest.HTTPClientFor(s.Generic.LoopbackClientConfig)
 	require.NoError(t, err)
 	for range 3 {
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+ships+"?watch=1&labelSelector=!guest&resourceVersion=1000000", nil)
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.Generic.LoopbackClientConfig.Host+ships+"?watch=1&labelSelector=!guest&resourceVersion=1000000", nil)
 		require.NoError(t, err)
 		response, err := client.Do(request)
 		require.NoError(t, err)
@@ -170,40 +167,13 @@ func countingFleet() registry.Group {
 func TestHasBuiltinStorage(t *testing.T) {
 	t.Parallel()
 	for _, group := range newOptions(t, t.TempDir(), nil).Extension().AllGroups() {
-		if !hasBuiltinStorage(group) {
-			t.Errorf("hasBuiltinStorage(%q) = false, want true; the group would get no list cache and no shared watches", group.Name)
+		if !builtingroups.Provides(group) {
+			t.Errorf("Provides(%q) = false, want true; the group would get no list cache and no shared watches", group.Name)
 		}
 		wrapped := group
 		wrapped.Storage = func(deps registry.Deps) (map[string]rest.Storage, error) { return group.Storage(deps) }
-		if hasBuiltinStorage(wrapped) {
-			t.Errorf("hasBuiltinStorage(%q) = true for wrapped storage, want false", group.Name)
+		if builtingroups.Provides(wrapped) {
+			t.Errorf("Provides(%q) = true for wrapped storage, want false", group.Name)
 		}
-	}
-}
-
-type sortedPorts []int
-
-func (p sortedPorts) MarshalJSON() ([]byte, error) {
-	slices.Sort(p)
-	return json.Marshal([]int(p))
-}
-
-type listWithPorts[Ports ~[]int] struct {
-	metav1.List
-	Items []struct {
-		Ports   Ports
-		Created metav1.Time
-		Next    *listWithPorts[Ports]
-	}
-}
-
-func TestListsThatReachAnAuthorsEncoderAreCopied(t *testing.T) {
-	t.Parallel()
-	group := registry.Group{Group: resource.Group{Version: "v1", Resources: []resource.Resource{
-		{Plural: "plain", NewList: func() runtime.Object { return &listWithPorts[[]int]{} }},
-		{Plural: "sorted", NewList: func() runtime.Object { return &listWithPorts[sortedPorts]{} }},
-	}}}
-	if diff := cmp.Diff(map[string]string{"plain": "v1"}, hubVersions(group, []string{"plain", "sorted"})); diff != "" {
-		t.Errorf("lists without a copy (-want +got):\n%s", diff)
 	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/etcd"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
@@ -90,7 +91,7 @@ func TestNewConfigOnAFile(t *testing.T) {
 func TestNewConfigWithDamagedCertificates(t *testing.T) {
 	checkLeaks(t)
 	dir := t.TempDir()
-	pki := filepath.Join(dir, pkiDir)
+	pki := filepath.Join(dir, datadir.PKIDir)
 	require.NoError(t, os.MkdirAll(pki, 0o700))
 	for _, name := range []string{"ca.crt", "ca.key"} {
 		require.NoError(t, os.WriteFile(filepath.Join(pki, name), []byte("damaged"), 0o600))
@@ -155,7 +156,7 @@ func TestConfigClose(t *testing.T) {
 	require.Long(t)
 	dir := t.TempDir()
 	c := newConfig(t, newOptions(t, dir, nil))
-	port := portOf(t, c.listener)
+	port := portOf(t, c.Generic.SecureServing.Listener)
 	_, err := NewConfig(t.Context(), newOptions(t, dir, nil))
 	if err == nil || !strings.Contains(err.Error(), dir) {
 		t.Errorf("error is %v, want one that names %s", err, dir)
@@ -190,15 +191,6 @@ func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 		}
 		if !c.Generic.MergedResourceConfig.ResourceEnabled(served.As.WithResource(group.Resources[0].Plural)) {
 			t.Errorf("%s is not enabled", served.As)
-		}
-	}
-}
-
-func TestInvalidKubeconfig(t *testing.T) {
-	t.Parallel()
-	for name, path := range map[string]string{"missing": "/nonexistent", "malformed": writeTempFile(t, "{"), "empty": writeTempFile(t, "{}")} {
-		if _, err := loadKubeconfig(path); err == nil || !strings.HasPrefix(err.Error(), "--kubeconfig: ") {
-			t.Errorf("%s: got the error %v, want one that names the flag", name, err)
 		}
 	}
 }

@@ -13,6 +13,6 @@
 //  3. [New] takes the completed Config and installs the API groups.
 //  4. [Server.Run] serves until its context is done, and then releases all resources.
 //
-// The package only wires components together. To read it, start at NewConfig. standalone.go and aggregated.go implement
-// the two modes. handlerchain.go, admission.go and decorators.go list the HTTP filters, admission steps and storage decorators.
+// The package only assembles. settings.go translates the options for the core server, which is in internal/server, and
+// features.go lists the features that plug into it.
 package server

@@ -34,10 +34,10 @@ func TestOversizedLabelSelectorIsAudited(t *testing.T) {
 
 	path := "/apis/apps/v1/namespaces/default/daemonsets?labelSelector=" + strings.Repeat("a", 401)
 	for token, code := range map[string]int{
-		"invalid": http.StatusUnauthorized, "valid": http.StatusForbidden, s.loopback.BearerToken: http.StatusBadRequest,
+		"invalid": http.StatusUnauthorized, "valid": http.StatusForbidden, s.Generic.LoopbackClientConfig.BearerToken: http.StatusBadRequest,
 	} {
-		client := &Server{loopback: rest.CopyConfig(s.loopback)}
-		client.loopback.BearerToken = token
+		client := clientOf(rest.CopyConfig(s.Generic.LoopbackClientConfig))
+		client.Generic.LoopbackClientConfig.BearerToken = token
 		send(t, client, testRequest{method: http.MethodDelete, path: path, code: code})
 	}
 	require.NoError(t, stop())

@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/registry/generic"
+	genericapiserver "k8s.io/apiserver/pkg/server"
+	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -51,6 +53,11 @@ func newConfig(t testing.TB, o options.CompletedOptions) *Config {
 	c, err := NewConfig(t.Context(), o)
 	require.NoError(t, err)
 	return c
+}
+
+// clientOf returns a Server that is good only for sending requests with a client config.
+func clientOf(config *rest.Config) *Server {
+	return &Server{Generic: &genericapiserver.GenericAPIServer{LoopbackClientConfig: config}}
 }
 
 // checkReleased checks that the data directory and the port are free, by creating a Config that uses both.

@@ -85,8 +85,8 @@ func TestInProcessRequestsMatchNetwork(t *testing.T) {
 		{http.MethodPost, namespaces, `{"metadata":{"name":"Invalid"}}`, http.StatusUnprocessableEntity},
 		{http.MethodDelete, namespaces + "/default", "", http.StatusForbidden}, // rejected by admission
 	} {
-		want := roundTrip(c.extensionClientConfig(), true, test.method, test.path, test.body)
-		got := roundTrip(c.controllerClientConfig(), false, test.method, test.path, test.body)
+		want := roundTrip(c.core.NetworkClientConfig(), true, test.method, test.path, test.body)
+		got := roundTrip(c.core.ClientConfig(), false, test.method, test.path, test.body)
 		if got.Status != test.status || len(got.Audit) != 2 {
 			t.Errorf("%s %s: got status %d and %d audit events, want %d and 2", test.method, test.path, got.Status, len(got.Audit), test.status)
 		}
@@ -104,8 +104,9 @@ func TestLoopbackClientsUseHTTP1(t *testing.T) {
 	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	protocols := &journal{}
+	buildHandlerChain := c.Generic.BuildHandlerChainFunc
 	c.Generic.BuildHandlerChainFunc = func(apis http.Handler, config *genericapiserver.Config) http.Handler {
-		chain := c.buildHandlerChain(apis, config)
+		chain := buildHandlerChain(apis, config)
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path != "/readyz" { // WaitReady closes its connections
 				protocols.record(r.Proto)
@@ -129,7 +130,7 @@ func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	s, _ := newServerOf(t, c, nil)
-	inner, err := rest.HTTPClientFor(c.controllerClientConfig())
+	inner, err := rest.HTTPClientFor(c.core.ClientConfig())
 	require.NoError(t, err)
 	entered := make(chan struct{})
 	s.Generic.Handler.NonGoRestfulMux.HandleFunc("/outer", func(w http.ResponseWriter, r *http.Request) {
@@ -138,14 +139,14 @@ func TestNestedRequestCompletesDuringShutdown(t *testing.T) {
 		for group := s.Generic.NonLongRunningRequestWaitGroup; group.Add(1) == nil; {
 			group.Done()
 		}
-		w.WriteHeader(post(r.Context(), t, inner, s.loopback.Host+"/api/v1/namespaces", `{"metadata":{"name":"a"}}`))
+		w.WriteHeader(post(r.Context(), t, inner, s.Generic.LoopbackClientConfig.Host+"/api/v1/namespaces", `{"metadata":{"name":"a"}}`))
 	})
 	stop := run(t, s)
 	ready(t, s)
-	outer, err := rest.HTTPClientFor(c.loopbackConfig())
+	outer, err := rest.HTTPClientFor(c.core.NetworkClientConfig())
 	require.NoError(t, err)
 	status := make(chan int)
-	go func() { status <- post(t.Context(), t, outer, s.loopback.Host+"/outer", "") }()
+	go func() { status <- post(t.Context(), t, outer, s.Generic.LoopbackClientConfig.Host+"/outer", "") }()
 	<-entered
 	require.NoError(t, stop())
 	if got := <-status; got != http.StatusCreated {

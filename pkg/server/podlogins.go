@@ -13,12 +13,12 @@ import (
 	"github.com/pinnace-io/pinnace/internal/authn"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/hostbundle"
+	core "github.com/pinnace-io/pinnace/internal/server"
+	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
-// podLogins returns nil if pods cannot log in. Otherwise it also adds the task that publishes the server's roots for them.
-// Neither startup nor readiness waits for the cluster.
-func (m standaloneMode) podLogins(ctx context.Context) (*authn.PodLogins, error) {
-	o := m.options.PodLogins
+// newPodLogins returns nil if pods cannot log in. Neither startup nor readiness waits for their cluster.
+func newPodLogins(ctx context.Context, o options.PodLogins) (*authn.PodLogins, error) {
 	if o.Service == "" {
 		return nil, nil
 	}
@@ -35,16 +35,24 @@ func (m standaloneMode) podLogins(ctx context.Context) (*authn.PodLogins, error)
 	if err != nil {
 		return nil, err
 	}
-	if m.options.SecureServing.ServerCert.CertKey.CertFile == "" { // the server's CA does not verify a provided certificate
-		m.tasks = append(m.tasks, hostbundle.ServingRoots{Host: later.RESTClient(), Name: o.Host(), Roots: m.confirmedRoots}.Run)
-	}
 	return &authn.PodLogins{FirstReviews: first, LaterReviews: later, Audience: o.Host()}, nil
 }
 
-// confirmedRoots returns none on a replica that may have missed the removal of a key, so that it does not publish that key again.
-func (m standaloneMode) confirmedRoots() []*x509.Certificate {
-	if time.Since(m.pki.KeysConfirmedAt()) > keyring.MaxStaleness {
-		return nil
-	}
-	return m.pki.Ring().Roots()
+// publishRootsForPods lets the pods that can log in verify the server.
+func publishRootsForPods() core.Feature {
+	return core.Feature{New: func(_ context.Context, c *core.Core) (core.Parts, error) {
+		providedCertificate := c.SecureServing.ServerCert.CertKey.CertFile != "" // the server's CA does not verify it
+		if c.Standalone == nil || c.Standalone.Authentication.PodLogins == nil || providedCertificate {
+			return core.Parts{}, nil
+		}
+		pods := c.Standalone.Authentication.PodLogins
+		roots := hostbundle.ServingRoots{Host: pods.LaterReviews.RESTClient(), Name: pods.Audience, Roots: func() []*x509.Certificate {
+			// A replica that may have missed the removal of a key must not publish that key again.
+			if time.Since(c.OwnCA.KeysConfirmedAt()) > keyring.MaxStaleness {
+				return nil
+			}
+			return c.OwnCA.Ring().Roots()
+		}}
+		return core.Parts{Tasks: []core.Task{roots.Run}}, nil
+	}}
 }

@@ -22,9 +22,9 @@ type testRequest struct {
 
 func send(t *testing.T, s *Server, r testRequest) string {
 	t.Helper()
-	client, err := rest.HTTPClientFor(s.loopback)
+	client, err := rest.HTTPClientFor(s.Generic.LoopbackClientConfig)
 	require.NoError(t, err)
-	request, err := http.NewRequestWithContext(t.Context(), r.method, s.loopback.Host+r.path, strings.NewReader(r.body))
+	request, err := http.NewRequestWithContext(t.Context(), r.method, s.Generic.LoopbackClientConfig.Host+r.path, strings.NewReader(r.body))
 	require.NoError(t, err)
 	request.Header.Set("Accept", r.accept)
 	request.Header.Set("Content-Type", runtime.ContentTypeJSON)

@@ -21,7 +21,7 @@ import (
 // WaitReady polls /readyz until the running server is ready. If ctx is done first, the error wraps the last failure,
 // usually an *UnreadyError.
 func (s *Server) WaitReady(ctx context.Context) error {
-	loopback := rest.CopyConfig(s.loopback)
+	loopback := rest.CopyConfig(s.Generic.LoopbackClientConfig)
 	loopback.WrapTransport = nil // do not trace the polling
 	// Close all connections on return. An open one delays shutdown by a second, or by a minute if its last request was canceled.
 	dialer := connrotation.NewDialer((&net.Dialer{}).DialContext)
@@ -33,7 +33,7 @@ func (s *Server) WaitReady(ctx context.Context) error {
 	}
 	last := errors.New("no response yet")
 	err = wait.PollUntilContextCancel(ctx, 10*time.Millisecond, true, func(ctx context.Context) (bool, error) {
-		result := readyz(ctx, client, s.loopback.Host)
+		result := readyz(ctx, client, loopback.Host)
 		if result == nil || ctx.Err() == nil {
 			// Record the result unless ctx interrupted this request. In that case, the previous result is more informative.
 			last = result

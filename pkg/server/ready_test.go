@@ -29,8 +29,9 @@ func TestReadyImpliesBootstrapRoles(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		return object, nil
 	}))
+	buildHandlerChain := c.Generic.BuildHandlerChainFunc
 	c.Generic.BuildHandlerChainFunc = func(apis http.Handler, config *genericapiserver.Config) http.Handler {
-		return c.buildHandlerChain(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		return buildHandlerChain(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodPost {
 				cache.WaitFor(r.Context(), "", roles.Informer().HasSyncedChecker(), bindings.Informer().HasSyncedChecker())
 			}

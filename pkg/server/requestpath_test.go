@@ -63,7 +63,7 @@ func TestRequestPath(t *testing.T) {
 			"filters/streams.go", "capacity/filter.go", "filters/labelselector.go", "filters/partialmetadata.go", "readiness/failover.go", "readiness/discovery.go",
 			"endpoints/watch.go", "endpoints/discovery.go", "filters/streams.go", "filters/inflight.go", "projection/shutdown.go", "projection/projection.go",
 		},
-		Admission:        []string{"projection.permissionCheck", "policyparams.step", "upstream", "grantstate.Admission", "projection.verdict", "upstream"},
+		Admission:        []string{"projection.permissionCheck", "policyparams.step", "upstream", "grantstate.Admission", "projection.clusterAdmission", "upstream"},
 		DaemonSetStorage: append([]string{"apply.applyStorage", "projection.signingStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 		CSRStorage:       append([]string{"apply.applyStorage", "storage.nameTriggerStorage", "sharedwatch.Storage", "storage.failFastStorage"}, guards...),
 	}

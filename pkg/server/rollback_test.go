@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/zap"
 
-	etcdrollback "github.com/pinnace-io/pinnace/internal/etcd/rollback"
+	"github.com/pinnace-io/pinnace/internal/etcd/rollback"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
@@ -43,7 +43,7 @@ func TestCustomServerStopsIfEtcdGoesBack(t *testing.T) {
 		o.Etcd.StorageConfig.Transport.ServerList = []string{address.String()}
 	}))
 	for range 500 { // more than the server writes to the empty etcd
-		_, err := c.backend.KV().Put(t.Context(), "lost", "")
+		_, err := c.core.Backend.KV().Put(t.Context(), "lost", "")
 		require.NoError(t, err)
 	}
 	s, err := New(t.Context(), c.Complete())
@@ -55,7 +55,7 @@ func TestCustomServerStopsIfEtcdGoesBack(t *testing.T) {
 	stopEtcd()
 	startEmptyEtcd(t, address)
 	require.Until(t, "the server stops", func() bool { return len(stopped) > 0 })
-	if err := <-stopped; !errors.Is(err, etcdrollback.ErrWentBack) {
-		t.Errorf("got %v, want %v", err, etcdrollback.ErrWentBack)
+	if err := <-stopped; !errors.Is(err, rollback.ErrWentBack) {
+		t.Errorf("got %v, want %v", err, rollback.ErrWentBack)
 	}
 }

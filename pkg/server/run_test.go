@@ -97,12 +97,12 @@ func newServer(t testing.TB, change func(*spyBackend)) (*Server, *journal) {
 func newServerOf(t testing.TB, c *Config, change func(*spyBackend)) (*Server, *journal) {
 	t.Helper()
 	j := &journal{}
-	spy := &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
+	spy := &spyBackend{Backend: c.core.Backend, journal: j, address: c.Generic.SecureServing.Listener.Addr().String()}
 	if change != nil {
 		change(spy)
 	}
-	c.backend = spy
-	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
+	c.core.Backend = spy
+	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.core.Backend}
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
 	return s, j
@@ -163,36 +163,6 @@ func TestRunStopsInOrder(t *testing.T) {
 		if slices.Contains(destroyed, wrong) {
 			t.Errorf("unexpected event %q before the final etcd close: %q", wrong, events)
 		}
-	}
-}
-
-// Tasks such as certificate renewal write to the data directory, so they must finish before it is unlocked.
-func TestRunWaitsForTasks(t *testing.T) {
-	t.Parallel()
-	s, j := newServer(t, nil)
-	finish := make(chan struct{})
-	s.tasks = append(s.tasks, func(context.Context) { <-finish })
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan error, 1)
-	go func() { done <- s.Run(ctx) }()
-	ready(t, s)
-	cancel()
-	select {
-	case err := <-done:
-		t.Errorf("Run returned while a task was running: %v", err)
-	case <-time.After(3 * time.Second):
-		if slices.Contains(j.all(), "close etcd") {
-			t.Error("etcd closed while a task was running")
-		}
-	}
-	close(finish)
-	select {
-	case err := <-done:
-		if err != nil {
-			t.Errorf("Run: %v", err)
-		}
-	case <-time.After(time.Minute):
-		t.Error("Run did not return")
 	}
 }
 
@@ -376,7 +346,7 @@ func TestWaitReadyLeavesNoConnection(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), func(o *options.Options) { o.Controllers = nil }))
-	listener := &countingListener{Listener: c.listener}
+	listener := &countingListener{Listener: c.Generic.SecureServing.Listener}
 	c.Generic.SecureServing.Listener = listener
 	s, _ := newServerOf(t, c, nil)
 	run(t, s)
@@ -399,7 +369,7 @@ func TestWaitReadyLeavesNoBusyConnection(t *testing.T) {
 	t.Parallel()
 	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
-	listener := &countingListener{Listener: c.listener}
+	listener := &countingListener{Listener: c.Generic.SecureServing.Listener}
 	c.Generic.SecureServing.Listener = listener
 	s, _ := newServerOf(t, c, nil)
 	asked, end := make(chan string, 1), make(chan struct{})
@@ -454,12 +424,12 @@ func TestWaitReadyWithoutResponse(t *testing.T) {
 
 func TestWaitReadyWithoutAClient(t *testing.T) {
 	t.Parallel()
-	s := &Server{loopback: &rest.Config{Host: "https://server", TLSClientConfig: rest.TLSClientConfig{CAFile: "/nonexistent"}}}
+	s := clientOf(&rest.Config{Host: "https://server", TLSClientConfig: rest.TLSClientConfig{CAFile: "/nonexistent"}})
 	if err := s.WaitReady(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the loopback client: ") {
 		t.Errorf("WaitReady returned %v, want an error about the loopback client", err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		s := &Server{loopback: &rest.Config{Host: "https://server:port:port"}}
+		s := clientOf(&rest.Config{Host: "https://server:port:port"})
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if err := s.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), "https://server:port:port/readyz") {
@@ -482,7 +452,7 @@ func TestExpiredServingCertificate(t *testing.T) {
 		}
 	}()
 	require.NoError(t, s.WaitReady(t.Context()))
-	client, err := rest.HTTPClientFor(s.loopback)
+	client, err := rest.HTTPClientFor(s.Generic.LoopbackClientConfig)
 	require.NoError(t, err)
 	for _, test := range []struct {
 		after   time.Duration
@@ -491,7 +461,7 @@ func TestExpiredServingCertificate(t *testing.T) {
 		clock.SetTime(time.Now().Add(test.after))
 		var unready *UnreadyError
 		var failing []string
-		if err := readyz(t.Context(), client, s.loopback.Host); errors.As(err, &unready) {
+		if err := readyz(t.Context(), client, s.Generic.LoopbackClientConfig.Host); errors.As(err, &unready) {
 			failing = unready.Failing()
 		} else if err != nil {
 			t.Fatal(err)
@@ -499,7 +469,7 @@ func TestExpiredServingCertificate(t *testing.T) {
 		if diff := cmp.Diff(test.failing, failing); diff != "" {
 			t.Errorf("checks that fail after %s (-want +got):\n%s", test.after, diff)
 		}
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/livez", nil)
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.Generic.LoopbackClientConfig.Host+"/livez", nil)
 		require.NoError(t, err)
 		response, err := client.Do(request)
 		require.NoError(t, err)

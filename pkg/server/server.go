@@ -10,10 +10,9 @@ import (
 	"net"
 
 	genericapiserver "k8s.io/apiserver/pkg/server"
-	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/customresources"
-	"github.com/pinnace-io/pinnace/internal/apiserver/readiness"
+	core "github.com/pinnace-io/pinnace/internal/server"
 )
 
 // Server is an API server that is ready to Run.
@@ -21,65 +20,37 @@ type Server struct {
 	// Generic is the underlying k8s.io/apiserver server. Hooks and health checks may be added until Run is called.
 	Generic *genericapiserver.GenericAPIServer
 
-	loopback      *rest.Config
-	groupVersions []string
-	components
-	resources
+	core   *core.Server
+	config *Config
 }
 
 // New creates a server and installs its API groups. It takes ownership of the configuration's resources, and
 // releases them on error.
 func New(ctx context.Context, c CompletedConfig) (*Server, error) {
-	generic, err := c.newGenericServerWithNotFound()
+	s, err := core.New(ctx, c.completed)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("creating the generic API server: %w", err), c.Close(ctx))
+		return nil, errors.Join(err, c.files.Close())
 	}
-	s := &Server{Generic: generic, loopback: c.Generic.LoopbackClientConfig, components: c.components, resources: c.resources}
-	for _, group := range c.Served {
-		for _, gv := range group.GroupVersions() {
-			s.groupVersions = append(s.groupVersions, gv.String())
-		}
-	}
-	if c.options.CustomResources {
-		s.groupVersions = append(s.groupVersions, customresources.GroupVersion)
-	}
-	if err := c.installAPIs(generic); err != nil {
-		return nil, errors.Join(err, s.Close(ctx))
-	}
-	if c.certificates != nil {
-		if err := c.certificates.CheckCAFiles(ctx); err != nil {
-			return nil, errors.Join(fmt.Errorf("--signers-config: %w", err), s.Close(ctx))
-		}
-	}
-	if err := readiness.Install(generic, c.Generic.ReadyzChecks, c.dependencies); err != nil {
-		return nil, errors.Join(err, s.Close(ctx))
-	}
-	if err := c.importCRDs(ctx); err != nil {
-		return nil, errors.Join(err, s.Close(ctx))
-	}
-	if err := s.installHooks(); err != nil {
-		return nil, errors.Join(err, s.Close(ctx))
-	}
-	return s, nil
+	return &Server{Generic: s.Generic, core: s, config: c.Config}, nil
 }
 
-func (s *Server) installHooks() error {
-	for _, hook := range s.preShutdownHooks {
-		if err := s.Generic.AddPreShutdownHook(hook.name, hook.run); err != nil {
-			return err
-		}
-	}
-	for _, hook := range s.postStartHooks {
-		if err := s.Generic.AddPostStartHook(hook.name, hook.run); err != nil {
-			return err
-		}
-	}
-	return s.Generic.AddPostStartHook("storage-readiness", s.Generic.StorageReadinessHook.Hook)
+// Run serves until ctx is done or etcd fails or goes back in time, and then shuts down: /readyz fails, the listener
+// closes, requests and watches drain, storage is destroyed, etcd stops, and dependencies close. It returns nil after a
+// graceful shutdown.
+func (s *Server) Run(ctx context.Context) error {
+	return errors.Join(s.core.Run(ctx), s.config.files.Close())
+}
+
+// Close releases the resources of a server that will not be run. It waits a bounded time for etcd to stop, even if ctx
+// is done.
+func (s *Server) Close(ctx context.Context) error {
+	return errors.Join(s.core.Close(ctx), s.config.files.Close())
 }
 
 // URL returns the server's address. An unspecified bind address is reported as 127.0.0.1.
-func (s *Server) URL() string {
-	address := s.listener.Addr().String()
+func (s *Server) URL() string { return urlOf(s.core.Addr().String()) }
+
+func urlOf(address string) string {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return "https://" + address
@@ -92,23 +63,34 @@ func (s *Server) URL() string {
 }
 
 // GroupVersions returns the served group versions, such as apps/v1.
-func (s *Server) GroupVersions() []string { return s.groupVersions }
+func (s *Server) GroupVersions() []string {
+	var names []string
+	for _, group := range s.config.Served {
+		for _, gv := range group.GroupVersions() {
+			names = append(names, gv.String())
+		}
+	}
+	if s.config.customResources {
+		names = append(names, customresources.GroupVersion)
+	}
+	return names
+}
 
 // StorageName returns a human-readable description of the etcd in use.
 func (s *Server) StorageName() string {
-	if s.backend == nil {
+	if s.config.core.Backend == nil {
 		return "no storage"
 	}
-	return s.backend.String()
+	return s.config.core.Backend.String()
 }
 
 // WriteKubeconfig writes an admin kubeconfig with mode 0600 and returns its path. The running server rewrites the file whenever
 // it renews the admin certificate. WriteKubeconfig returns an error in aggregated mode.
 func (s *Server) WriteKubeconfig(path string) (string, error) {
-	if s.pki == nil {
+	if s.config.core.OwnCA == nil {
 		return "", errors.New("an admin kubeconfig is available only in standalone mode; use the cluster's kubeconfig")
 	}
-	if err := s.pki.WriteKubeconfig(path, s.URL()); err != nil {
+	if err := s.config.core.OwnCA.WriteKubeconfig(path, s.URL()); err != nil {
 		return "", fmt.Errorf("writing the admin kubeconfig: %w", err)
 	}
 	return path, nil

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -29,12 +28,10 @@ import (
 	restclient "k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/pinnace-io/pinnace/internal/pki/privateca"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/apis/scheme"
 	"github.com/pinnace-io/pinnace/pkg/registry"
-	csrstorage "github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest/storage"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -100,10 +97,10 @@ func TestNewCleansUpOnError(t *testing.T) {
 			checkLeaks(t)
 			dir := t.TempDir()
 			c := newConfig(t, newOptions(t, dir, nil))
-			port := portOf(t, c.listener)
+			port := portOf(t, c.Generic.SecureServing.Listener)
 			j := &journal{}
-			c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
-			c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
+			c.core.Backend = &spyBackend{Backend: c.core.Backend, journal: j, address: c.Generic.SecureServing.Listener.Addr().String()}
+			c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.core.Backend}
 			test.change(t, c)
 			s, err := New(t.Context(), c.Complete())
 			if err == nil || !strings.HasPrefix(err.Error(), test.want) {
@@ -131,8 +128,8 @@ func TestNewDestroysStorageOnError(t *testing.T) {
 	t.Parallel()
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	j := &journal{}
-	c.backend = &spyBackend{Backend: c.backend, journal: j, address: c.listener.Addr().String()}
-	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.backend}
+	c.core.Backend = &spyBackend{Backend: c.core.Backend, journal: j, address: c.Generic.SecureServing.Listener.Addr().String()}
+	c.Generic.RESTOptionsGetter = backendOptions{c.Generic.RESTOptionsGetter, c.core.Backend}
 	addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	if _, err := New(t.Context(), c.Complete()); err == nil {
 		t.Fatal("New succeeded, want an error")
@@ -150,7 +147,7 @@ func TestNewCleansUpWithCanceledContext(t *testing.T) {
 	require.Long(t)
 	dir := t.TempDir()
 	c := newConfig(t, newOptions(t, dir, nil))
-	port := portOf(t, c.listener)
+	port := portOf(t, c.Generic.SecureServing.Listener)
 	addGroup(c, toyGroup(func() (map[string]rest.Storage, error) { return nil, errors.New("broken") }))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -164,7 +161,7 @@ func TestServerIsClosedWithoutRun(t *testing.T) {
 	checkLeaks(t)
 	dir := t.TempDir()
 	c := newConfig(t, newOptions(t, dir, nil))
-	port := portOf(t, c.listener)
+	port := portOf(t, c.Generic.SecureServing.Listener)
 	s, err := New(t.Context(), c.Complete())
 	require.NoError(t, err)
 	for range 2 {
@@ -174,13 +171,6 @@ func TestServerIsClosedWithoutRun(t *testing.T) {
 	}
 	checkReleased(t, dir, port)
 }
-
-type listener struct {
-	net.Listener
-	address net.Addr
-}
-
-func (l listener) Addr() net.Addr { return l.address }
 
 func TestURL(t *testing.T) {
 	t.Parallel()
@@ -197,40 +187,11 @@ func TestURL(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := &Server{resources: resources{listener: listener{address: test.address}}}
-			if got := s.URL(); got != test.want {
+			if got := urlOf(test.address.String()); got != test.want {
 				t.Errorf("URL is %s, want %s", got, test.want)
 			}
 		})
 	}
-}
-
-// k8s.io/apiserver detects optional interfaces by type assertion, so the wrapper around the CSR status endpoint must keep all of
-// that endpoint's methods.
-func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
-	t.Parallel()
-	const status = "certificatesigningrequests/status"
-	generated := &csrstorage.StatusREST{}
-	storage := map[string]rest.Storage{status: generated}
-	certificates, err := privateca.New(privateca.Config{
-		Group: "pki.pinnace.dev", EmbeddedEtcd: true, ClientConfig: func() *restclient.Config { return &restclient.Config{Host: "unused.invalid"} },
-	})
-	require.NoError(t, err)
-	require.NoError(t, certificates.ExtendEndpoints("certificates.k8s.io", storage, nil))
-	wrapper := reflect.TypeOf(storage[status])
-	if wrapper == reflect.TypeOf(generated) {
-		t.Fatal("the status endpoint was not wrapped")
-	}
-	for i := range reflect.TypeOf(generated).NumMethod() {
-		if name := reflect.TypeOf(generated).Method(i).Name; !hasMethod(wrapper, name) {
-			t.Errorf("the wrapper lacks method %s", name)
-		}
-	}
-}
-
-func hasMethod(of reflect.Type, name string) bool {
-	_, ok := of.MethodByName(name)
-	return ok
 }
 
 // Without API Priority and Fairness, the in-flight limit applies to anonymous users, but not to system:masters.
@@ -252,7 +213,7 @@ func TestMaxInFlight(t *testing.T) {
 	}
 	run(t, s)
 	ready(t, s)
-	anonymous := &Server{loopback: restclient.AnonymousClientConfig(s.loopback)}
+	anonymous := clientOf(restclient.AnonymousClientConfig(s.Generic.LoopbackClientConfig))
 	armed.Store(true)
 	var requests sync.WaitGroup
 	requests.Go(func() {
@@ -313,7 +274,7 @@ func TestStorageName(t *testing.T) {
 	dir := t.TempDir()
 	c := newConfig(t, newOptions(t, dir, nil))
 	defer func() { _ = c.Close(t.Context()) }()
-	s := &Server{resources: resources{backend: c.backend}}
+	s := &Server{config: c}
 	if got, want := s.StorageName(), fmt.Sprintf("etcd in %s/etcd", dir); got != want {
 		t.Errorf("name is %s, want %s", got, want)
 	}

@@ -37,12 +37,12 @@ func TestShutdownDrainsHTTP1(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx) }()
 	require.NoError(t, s.WaitReady(t.Context()))
-	client, err := rest.HTTPClientFor(s.loopback)
+	client, err := rest.HTTPClientFor(s.Generic.LoopbackClientConfig)
 	require.NoError(t, err)
 	check := func(wantClose bool) {
 		t.Helper()
 		for _, method := range []string{http.MethodGet, http.MethodPost} {
-			request, err := http.NewRequestWithContext(t.Context(), method, s.loopback.Host+"/api/v1/namespaces?dryRun=All",
+			request, err := http.NewRequestWithContext(t.Context(), method, s.Generic.LoopbackClientConfig.Host+"/api/v1/namespaces?dryRun=All",
 				strings.NewReader(`{"metadata":{"name":"a"}}`))
 			require.NoError(t, err)
 			request.Header.Set("Content-Type", "application/json")
@@ -72,17 +72,17 @@ func TestShutdownClosesStalledConnections(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s, _ := newServer(t, nil)
-			s.serving.GoAway = goAway
+			s.config.core.Serving.GoAway = goAway
 			s.Generic.ShutdownTimeout = time.Second
 			stop := run(t, s)
 			ready(t, s)
-			config, err := rest.TLSConfigFor(s.loopback)
+			config, err := rest.TLSConfigFor(s.Generic.LoopbackClientConfig)
 			require.NoError(t, err)
 			// The HTTP/2 flow control window lets the server send only one byte.
 			client := &http.Client{Transport: &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{MaxReceiveBufferPerStream: 1}}}
-			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/openapi/v2", nil)
+			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.Generic.LoopbackClientConfig.Host+"/openapi/v2", nil)
 			require.NoError(t, err)
-			request.Header.Set("Authorization", "Bearer "+s.loopback.BearerToken)
+			request.Header.Set("Authorization", "Bearer "+s.Generic.LoopbackClientConfig.BearerToken)
 			response, err := client.Do(request)
 			require.NoError(t, err)
 			defer func() { _ = response.Body.Close() }()
@@ -102,9 +102,10 @@ func TestShutdownFinishesRequestsOfOuterFilters(t *testing.T) {
 	require.Long(t)
 	c := newConfig(t, newOptions(t, t.TempDir(), nil))
 	release := make(chan struct{})
+	buildHandlerChain := c.Generic.BuildHandlerChainFunc
 	c.Generic.BuildHandlerChainFunc = func(apis http.Handler, config *genericapiserver.Config) http.Handler {
 		mux := http.NewServeMux()
-		mux.Handle("/", c.buildHandlerChain(apis, config))
+		mux.Handle("/", buildHandlerChain(apis, config))
 		mux.HandleFunc("/slow", func(w http.ResponseWriter, _ *http.Request) {
 			_ = http.NewResponseController(w).Flush()
 			<-release
@@ -115,9 +116,9 @@ func TestShutdownFinishesRequestsOfOuterFilters(t *testing.T) {
 	s, _ := newServerOf(t, c, nil)
 	stop := run(t, s)
 	ready(t, s)
-	config, err := rest.TLSConfigFor(s.loopback)
+	config, err := rest.TLSConfigFor(s.Generic.LoopbackClientConfig)
 	require.NoError(t, err)
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+"/slow", nil)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.Generic.LoopbackClientConfig.Host+"/slow", nil)
 	require.NoError(t, err)
 	response, err := (&http.Transport{TLSClientConfig: config}).RoundTrip(request)
 	require.NoError(t, err)

@@ -71,9 +71,9 @@ func TestEncryptionIsChecked(t *testing.T) {
 
 func get(t *testing.T, s *Server, path string) (int, string) {
 	t.Helper()
-	client, err := rest.HTTPClientFor(s.loopback)
+	client, err := rest.HTTPClientFor(s.Generic.LoopbackClientConfig)
 	require.NoError(t, err)
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.loopback.Host+path, nil)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.Generic.LoopbackClientConfig.Host+path, nil)
 	require.NoError(t, err)
 	response, err := client.Do(request)
 	require.NoError(t, err)

@@ -16,28 +16,24 @@
 package projection
 
 import (
-	"context"
-	"fmt"
 	"net/http"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/handlers/responsewriters"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/endpoints/responsewriter"
-	"k8s.io/apiserver/pkg/registry/generic"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
 	"github.com/pinnace-io/pinnace/internal/kube/privileged"
 	"github.com/pinnace-io/pinnace/internal/kube/requestctx"
+	"github.com/pinnace-io/pinnace/internal/server"
 )
 
 // Name is used as the name of the Secret with the signing key, as the field manager, and as the source of Events.
@@ -67,64 +63,6 @@ const (
 	hostBurst = 400
 )
 
-// Config configures a Projector.
-type Config struct {
-	// GroupVersion is the group and version under which this server serves apps/v1.
-	GroupVersion schema.GroupVersion
-	// Namespaces lists the namespaces in which DaemonSets are projected, and can have AllNamespaces.
-	Namespaces []string
-	// RecommendedLabels makes copies keep the labels app.kubernetes.io/instance and app.kubernetes.io/managed-by.
-	RecommendedLabels bool
-	// Loopback is the client config for this server. Host is the client config for the host cluster's kube-apiserver.
-	Loopback, Host *rest.Config
-	// KeyNamespace is the namespace of the Secret that holds the signing key.
-	KeyNamespace string
-	// Authorizer checks a user's permissions for native DaemonSets.
-	Authorizer authorizer.UnconditionalAuthorizer
-	// Author applies the cluster's admission to that user's request. It is needed only with namespaces.
-	Author *authoradmission.Admission
-}
-
-// Parts holds what a server must add to its request path, and the controller.
-type Parts struct {
-	// Filter must run after authorization.
-	Filter func(http.Handler, *genericapiserver.Config) http.Handler
-	// Check precedes the admission plugins, and Verdict follows them. They are deliberately not named plugins, so that no flag can
-	// disable them while signing stays enabled.
-	Check, Verdict admission.Interface
-	// Decorate changes only the storage of the sources.
-	Decorate func(generic.StorageDecorator) generic.StorageDecorator
-	// Run must run on every replica. Lead is the controller, which only the leader may run. It is nil without namespaces.
-	Run, Lead func(context.Context)
-}
-
-// New returns the parts for a configuration. With namespaces, it loads the signing key, or generates it.
-func New(ctx context.Context, c Config) (Parts, error) {
-	p, err := newProjector(c)
-	if err != nil {
-		return Parts{}, err
-	}
-	watcher := &storageWatcher{resource: p.sources.resource.GroupResource()}
-	parts := Parts{
-		Filter: func(next http.Handler, config *genericapiserver.Config) http.Handler {
-			return p.deferUnsignedWrites(p.withHostDecision(next, config), config)
-		},
-		Decorate: func(d generic.StorageDecorator) generic.StorageDecorator { return p.withSigning(watcher.decorate(d)) },
-		Run:      func(ctx context.Context) { p.monitor(ctx, watcher) },
-	}
-	// The key and the Lease need permissions that a server has only for its namespaces.
-	if len(c.Namespaces) > 0 {
-		ctx, cancel := context.WithTimeout(ctx, syncTimeout)
-		defer cancel()
-		if p.key, err = loadKey(ctx, p.host.CoreV1(), c.KeyNamespace); err != nil {
-			return Parts{}, fmt.Errorf("--daemonset-namespaces: %w", err)
-		}
-		parts.Lead = p.Run
-	}
-	parts.Check, parts.Verdict = permissionCheck{p}, newClusterAdmission(p, c.Author)
-	return parts, nil
-}
-
 // Projector maintains a native copy of each source DaemonSet.
 type Projector struct {
 	namespaces   namespaceList
@@ -140,12 +78,12 @@ type Projector struct {
 	authorizer            authorizer.UnconditionalAuthorizer
 }
 
-func newProjector(c Config) (_ *Projector, err error) {
-	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels, authorizer: c.Authorizer}
-	if p.sources, err = newSourceClient(c.Loopback, c.GroupVersion); err != nil {
+func newProjector(c Config, core *server.Core, served schema.GroupVersion) (_ *Projector, err error) {
+	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels, authorizer: core.Generic.Authorization.Authorizer}
+	if p.sources, err = newSourceClient(core.ClientConfig(), served); err != nil {
 		return nil, err
 	}
-	host := rest.AddUserAgent(rest.CopyConfig(c.Host), Name)
+	host := rest.AddUserAgent(rest.CopyConfig(core.HostConfig), Name)
 	host.ContentType = runtime.ContentTypeJSON // strict field validation does not apply to protobuf
 	host.QPS, host.Burst = hostQPS, hostBurst
 	if p.host, err = kubernetes.NewForConfig(host); err != nil {

@@ -36,7 +36,7 @@ import (
 	"k8s.io/kube-openapi/pkg/spec3"
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
-	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/server"
 )
 
 const (
@@ -58,7 +58,7 @@ type documents struct {
 
 	mu sync.Mutex
 	// testKinds is nil once the configurations include it.
-	testKinds *testkinds.OpenAPI
+	testKinds *server.ForeignOpenAPI
 	// builtinV2 is the v2 document without CRDs.
 	builtinV2 *spec.Swagger
 	v2        *handler.OpenAPIService

@@ -76,18 +76,24 @@ func (k *kinds) admissionInitializers() (admission.PluginInitializers, error) {
 	return admission.PluginInitializers{controlplaneadmission.NewPluginInitializer(quota, exclusion.Excluded()), k}, err
 }
 
+// replaceNodeRestriction puts kube-apiserver's plugin in the place of Pinnace's, which knows only some of the kinds that a node writes.
+func (k *kinds) replaceNodeRestriction(plugin admission.Interface, name string) admission.Interface {
+	if name != noderestriction.PluginName {
+		return plugin
+	}
+	upstream := kubenoderestriction.NewPlugin(nodeidentifier.NewDefaultNodeIdentifier())
+	upstream.InspectFeatureGates(utilfeature.DefaultFeatureGate)
+	upstream.SetExternalKubeInformerFactory(k.Informers)
+	upstream.SetUnconditionalAuthorizer(k.Generic.Authorization.Authorizer)
+	return internalMutator{upstream}
+}
+
 // Initialize implements admission.PluginInitializer.
 func (k *kinds) Initialize(plugin admission.Interface) {
 	informers := k.Informers.Admissionregistration().V1()
 	switch p := plugin.(type) {
 	case *podsecurity.Plugin:
 		p.CheckPods(k.client)
-	case *noderestriction.Plugin:
-		upstream := kubenoderestriction.NewPlugin(nodeidentifier.NewDefaultNodeIdentifier())
-		upstream.InspectFeatureGates(utilfeature.DefaultFeatureGate)
-		upstream.SetExternalKubeInformerFactory(k.Informers)
-		upstream.SetUnconditionalAuthorizer(k.Generic.Authorization.Authorizer)
-		p.Upstream = internalMutator{upstream}
 	case *validatingPolicies:
 		p.deferStart(informers.ValidatingAdmissionPolicies().Informer(), informers.ValidatingAdmissionPolicyBindings().Informer(),
 			p.Plugin.ValidateInitialization)

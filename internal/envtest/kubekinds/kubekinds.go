@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apiserver/pkg/admission"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	serverstorage "k8s.io/apiserver/pkg/server/storage"
@@ -35,6 +37,7 @@ import (
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/kubekinds/simulation"
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	coreserver "github.com/pinnace-io/pinnace/internal/server"
 )
 
 // kinds holds the state of one server.
@@ -73,6 +76,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		o.simulatedNodes = cmp.Or(o.simulatedNodes, projectionNodes)
 	}
 	k := &kinds{Server: server, options: o, converter: newTypeConverter(), bootstrapped: make(chan struct{})}
+	k.clientCA = dynamiccertificates.NewUnionCAContentProvider(server.ClientCAs...)
 	if len(k.Audiences) == 0 {
 		k.Audiences = slices.Clone(o.issuers)
 	}
@@ -88,11 +92,14 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 		return testkinds.Parts{}, err
 	}
 	parts := testkinds.Parts{
-		Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences,
+		ForeignKinds: coreserver.ForeignKinds{
+			Groups: groupNames(), OpenAPI: newOpenAPI(), Audiences: k.Audiences, NewNodeAuthorizer: k.newNodeAuthorizer,
+			AdmissionServices: withAdvice(k.services, admissionAdvice), ConversionServices: withAdvice(k.services, conversionAdvice),
+			NamespaceDelay: time.Second, // many suites finalize a namespace themselves, and fail on a conflict
+		},
 		Roles: bootstrappolicy.ClusterRoles(), Bindings: bootstrappolicy.ClusterRoleBindings(),
-		Open: k.open, Serves: k.serves, Bootstrap: k.bootstrap, Run: k.run, NamespaceDelay: time.Second,
-		SetClientCAs: k.setClientCAs, NewNodeAuthorizer: k.newNodeAuthorizer,
-		AdmissionServices: withAdvice(k.services, admissionAdvice), ConversionServices: withAdvice(k.services, conversionAdvice),
+		ReplacePlugins: admission.DecoratorFunc(k.replaceNodeRestriction),
+		Open:           k.open, Serves: k.serves, Bootstrap: k.bootstrap, Run: k.run,
 	}
 	if o.clusterNodes > 0 {
 		parts.WrapWebhooks = k.assumeWebhooks
@@ -103,7 +110,8 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	}
 	if o.proxyClient.CertFile != "" {
 		k.aggregator = &aggregator{own: k.OwnResources}
-		parts.Filter = k.aggregator.filter
+		parts.HasAggregator = true
+		parts.Filter = func(next http.Handler, _ *genericapiserver.Config) http.Handler { return k.aggregator.filter(next) }
 	}
 	if parts.Tokens, err = k.setUpTokens(); err != nil {
 		return parts, err

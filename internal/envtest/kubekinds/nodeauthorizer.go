@@ -12,10 +12,10 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/node"
 	"k8s.io/kubernetes/plugin/pkg/auth/authorizer/rbac/bootstrappolicy"
 
-	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	"github.com/pinnace-io/pinnace/internal/authz"
 )
 
-func (k *kinds) newNodeAuthorizer() testkinds.Authorizer {
+func (k *kinds) newNodeAuthorizer() authz.Decider {
 	k.nodeGraph = node.NewGraph()
 	return node.NewAuthorizer(k.nodeGraph, nodeidentifier.NewDefaultNodeIdentifier(), bootstrappolicy.NodeRules())
 }

@@ -16,14 +16,14 @@ import (
 	"k8s.io/kubernetes/pkg/generated/openapi"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
-	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
+	coreserver "github.com/pinnace-io/pinnace/internal/server"
 )
 
-func newOpenAPI() *testkinds.OpenAPI {
+func newOpenAPI() *coreserver.ForeignOpenAPI {
 	namer := sync.OnceValue(func() *openapinamer.DefinitionNamer {
 		return openapinamer.NewDefinitionNamer(legacyscheme.Scheme, aggregatorscheme.Scheme)
 	})
-	return &testkinds.OpenAPI{
+	return &coreserver.ForeignOpenAPI{
 		Definitions: openapi.GetOpenAPIDefinitions,
 		Name:        func(name string) (string, spec.Extensions) { return namer().GetDefinitionName(name) },
 	}

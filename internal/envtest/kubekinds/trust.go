@@ -7,13 +7,8 @@ import (
 	"context"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/kubernetes/pkg/controlplane/controller/clusterauthenticationtrust"
 )
-
-func (k *kinds) setClientCAs(cas []dynamiccertificates.CAContentProvider) {
-	k.clientCA = dynamiccertificates.NewUnionCAContentProvider(cas...)
-}
 
 // newTrustPublisher returns the controller of the ConfigMap from which extension API servers learn how to authenticate
 // requests. Call it before the server runs, because the CAs accept no listener after that.

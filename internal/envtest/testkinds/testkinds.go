@@ -8,31 +8,25 @@ package testkinds
 
 import (
 	"context"
-	"net/http"
 	"net/url"
-	"time"
 
 	"github.com/spf13/pflag"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
-	"k8s.io/apiserver/pkg/authorization/authorizer"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	genericoptions "k8s.io/apiserver/pkg/server/options"
-	"k8s.io/apiserver/pkg/util/webhook"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/cache"
-	"k8s.io/kube-openapi/pkg/common"
-	"k8s.io/kube-openapi/pkg/validation/spec"
 
 	pinnacestorage "github.com/pinnace-io/pinnace/internal/apiserver/storage"
 	"github.com/pinnace-io/pinnace/internal/envtest/assumptions"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/server"
 )
 
 // FlagSection names the flag set to which Options adds its flags.
@@ -75,14 +69,7 @@ type Aggregated struct {
 	// Signers returns the current content of the server's --signers-config. It fails until the server has started.
 	Signers func() (*signers.Configuration, error)
 	// Webhooks is set by the host, before it starts.
-	Webhooks Webhooks
-}
-
-// Webhooks is how a server calls admission webhooks. An aggregated test server uses its host's, because Services have no DNS names.
-type Webhooks struct {
-	Initializer admission.PluginInitializer
-	// Transform changes the cached configurations.
-	Transform cache.TransformFunc
+	Webhooks server.Webhooks
 }
 
 // Server is what the kinds need from the server.
@@ -92,6 +79,8 @@ type Server struct {
 	ClientConfig *rest.Config
 	Informers    informers.SharedInformerFactory
 	DataDir      string
+	// ClientCAs authenticate users.
+	ClientCAs []dynamiccertificates.CAContentProvider
 	// Audiences is the value of --api-audiences.
 	Audiences authenticator.Audiences
 	// OIDCIssuer is the value of --oidc-issuer-url.
@@ -106,48 +95,19 @@ type Server struct {
 	Discovery aggregated.ResourceManager
 }
 
-// OpenAPI describes the Go types of the kinds.
-type OpenAPI struct {
-	Definitions common.GetOpenAPIDefinitions
-	Name        func(string) (string, spec.Extensions)
-}
-
-// Authorizer can also list a user's permissions.
-type Authorizer = interface {
-	authorizer.Authorizer
-	authorizer.RuleResolver
-}
-
-// Parts is what the kinds add to the server. A server without them has the zero value.
+// Parts is what the kinds add to the server.
 type Parts struct {
-	// Groups names the API groups in which they can be served.
-	Groups  []string
-	OpenAPI *OpenAPI
-
-	// Tokens authenticates ServiceAccount tokens, and Audiences replaces the server's.
-	Tokens    authenticator.Token
-	Audiences authenticator.Audiences
+	// Feature sets their Install.
+	server.ForeignKinds
 	// Roles and Bindings replace the bootstrap objects with the same names.
 	Roles    []rbacv1.ClusterRole
 	Bindings []rbacv1.ClusterRoleBinding
-
-	// NewNodeAuthorizer is called before Open, if the server has the Node authorizer.
-	NewNodeAuthorizer func() Authorizer
-
-	// SetClientCAs is called before Open, with the CAs that authenticate users.
-	SetClientCAs func([]dynamiccertificates.CAContentProvider)
 	// Filter, if set, gets the authorized requests.
-	Filter func(http.Handler) http.Handler
-	// AdmissionServices and ConversionServices find the Services of webhooks.
-	AdmissionServices, ConversionServices webhook.ServiceResolver
-	// WrapWebhooks, if set, changes the clients of admission webhooks.
-	WrapWebhooks webhook.AuthenticationInfoResolverWrapper
-	// TransformWebhooks, if set, changes their cached configurations.
-	TransformWebhooks cache.TransformFunc
+	Filter server.Filter
 
 	Initializers admission.PluginInitializers
-	// NamespaceDelay holds back the namespace controller. Many suites finalize a namespace themselves, and fail on a conflict.
-	NamespaceDelay time.Duration
+	// ReplacePlugins exchanges some of Pinnace's admission plugins for those of kube-apiserver.
+	ReplacePlugins admission.Decorator
 
 	// Open creates the registries, and has the server destroy them.
 	Open func(*genericapiserver.GenericAPIServer, pinnacestorage.Foreign) ([]*genericapi.APIGroupVersion, error)

@@ -11,9 +11,9 @@ import (
 	"k8s.io/component-base/compatibility"
 )
 
-// AsEmulated makes /version report the emulated release as the server's own. Helm and charts ignore the emulation fields,
+// asEmulated makes /version report the emulated release as the server's own. Helm and charts ignore the emulation fields,
 // and would install what that release refuses.
-func AsEmulated(effective compatibility.EffectiveVersion) compatibility.EffectiveVersion {
+func asEmulated(effective compatibility.EffectiveVersion) compatibility.EffectiveVersion {
 	return emulatedVersion{effective}
 }
 

@@ -25,9 +25,9 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/registry/certificates/certificatesigningrequest"
 )
 
-// ExtendEndpoints adds issuance, recording, revocation, CRLs and enrollment to the storage of a group, which is given by
+// extendEndpoints adds issuance, recording, revocation, CRLs and enrollment to the storage of a group, which is given by
 // its native name. These features cannot be part of a strategy, because they perform I/O.
-func (s *Services) ExtendEndpoints(group string, storage map[string]rest.Storage, config *genericapiserver.Config) error {
+func (s *services) extendEndpoints(group string, storage map[string]rest.Storage, config *genericapiserver.Config) error {
 	switch group {
 	case certificatesv1.GroupName:
 		s.checker.Bundles, _ = storage["clustertrustbundles"].(rest.Lister)
@@ -54,23 +54,23 @@ func extend[T rest.Storage](storage map[string]rest.Storage, name string, with f
 	return nil
 }
 
-func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapiserver.Config) error {
-	c := s.config
+func (s *services) extendPKI(storage map[string]rest.Storage, config *genericapiserver.Config) error {
+	core := s.core
 	records, hasRecords := storage[etcdkeys.Records].(rest.Creater)
 	authorities, hasAuthorities := storage[etcdkeys.Authorities].(rest.Getter)
 	if !hasRecords || !hasAuthorities || storage[etcdkeys.Revocations] == nil {
-		return fmt.Errorf("%s needs the storage of %s, %s and %s", c.Group, etcdkeys.Records, etcdkeys.Authorities, etcdkeys.Revocations)
+		return fmt.Errorf("%s needs the storage of %s, %s and %s", s.groups.pki.Group, etcdkeys.Records, etcdkeys.Authorities, etcdkeys.Revocations)
 	}
 	for resource, open := range map[string]func(revocation.Etcd, generic.RESTOptions){
 		etcdkeys.Revocations: s.revocations.Open, etcdkeys.Records: s.index.Open,
 	} {
-		options, err := config.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: c.Group, Resource: resource}, storage[resource].New())
+		options, err := config.RESTOptionsGetter.GetRESTOptions(schema.GroupResource{Group: s.groups.pki.Group, Resource: resource}, storage[resource].New())
 		if err != nil {
 			return err
 		}
-		open(c.Etcd, options)
+		open(core.Backend, options)
 	}
-	tables := &certrecords.Tables{CAs: s.catalog.Certificates, Clock: c.Clock}
+	tables := &certrecords.Tables{CAs: s.catalog.Certificates, Clock: core.Clock}
 	for _, name := range []string{etcdkeys.Records, etcdkeys.Records + "/status"} {
 		if storage[name] != nil {
 			storage[name] = tables.Endpoint(storage[name])
@@ -78,18 +78,18 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 	}
 	s.authorities = authorities
 	s.checker.Authorities, _ = authorities.(rest.Lister)
-	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(c.Group)
+	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(s.groups.pki.Group)
 	for name, subresource := range s.intermediates.Subresources() {
 		storage[etcdkeys.Authorities+"/"+name] = subresource
 	}
 
 	issuances := issuance.Config{
-		Group: c.Group, CSRGroup: c.CSRGroup, Authorizer: config.Authorization.Authorizer,
+		Group: s.groups.pki.Group, CSRGroup: s.groups.csr.Group, Authorizer: config.Authorization.Authorizer,
 		Admission: issuance.Admission{Chain: config.AdmissionControl, Objects: &admission.RuntimeObjectInterfaces{
-			ObjectCreater: c.Scheme, ObjectTyper: c.Scheme, ObjectDefaulter: c.Scheme, ObjectConvertor: c.Scheme.Convertor,
+			ObjectCreater: core.Scheme, ObjectTyper: core.Scheme, ObjectDefaulter: core.Scheme, ObjectConvertor: core.Scheme.Convertor,
 			EquivalentResourceMapper: config.EquivalentResourceRegistry,
 		}},
-		Signers: s.signers, Authorities: authorities, SingleReplica: c.EmbeddedEtcd, Recorder: s.recorder(), RecordStore: records,
+		Signers: s.signers, Authorities: authorities, SingleReplica: core.Embedded(), Recorder: s.recorder(), RecordStore: records,
 	}
 	if config.AuditBackend == nil { // only a request gives a record its own audit event
 		s.csrRecords.direct = &issuances
@@ -103,14 +103,16 @@ func (s *Services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		}
 	}
 	revocations := revocation.Config{
-		Group: c.Group, CSRGroup: c.CSRGroup, Catalog: s.catalog, Records: s.records, Mirror: s.revocations, Index: s.index,
-		ClientCA: s.clientCA, Authorizer: config.Authorization.Authorizer, Clock: c.Clock,
-		GrantsLogins: s.grantsLogins, StoppedBy: s.grants.StoppedBy, LastRestore: c.Hold.Latest,
+		Group: s.groups.pki.Group, CSRGroup: s.groups.csr.Group, Catalog: s.catalog, Records: s.records, Mirror: s.revocations, Index: s.index,
+		ClientCA: core.ExtraCA, Authorizer: config.Authorization.Authorizer, Clock: core.Clock,
+		GrantsLogins: s.grantsLogins, StoppedBy: s.grants.StoppedBy, LastRestore: s.hold.Latest,
+	}
+	if err := extend(storage, "certificateissuances", issuances.Endpoint); err != nil {
+		return err
 	}
 	return errors.Join(
 		extend(storage, etcdkeys.Revocations, revocations.Endpoint),
-		extend(storage, "certificateissuances", issuances.Endpoint),
 		extend(storage, "enrollmenttokens", tokens),
-		s.extendACME(storage, config),
+		s.extendACME(storage, storage["certificateissuances"], config),
 	)
 }

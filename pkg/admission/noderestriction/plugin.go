@@ -35,8 +35,6 @@ func Register(plugins *admission.Plugins) {
 // requests before validation.
 type Plugin struct {
 	*admission.Handler
-	// Upstream, if set, decides instead. A test server sets it, because it has all kinds that a node can write.
-	Upstream admission.MutationInterface
 }
 
 var _ admission.MutationInterface = &Plugin{}
@@ -47,10 +45,7 @@ func New() *Plugin {
 }
 
 // Admit implements admission.MutationInterface.
-func (p *Plugin) Admit(ctx context.Context, a admission.Attributes, o admission.ObjectInterfaces) error {
-	if p.Upstream != nil {
-		return p.Upstream.Admit(ctx, a, o)
-	}
+func (p *Plugin) Admit(_ context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
 	name, isNode := strings.CutPrefix(a.GetUserInfo().GetName(), nodePrefix)
 	if !isNode || !slices.Contains(a.GetUserInfo().GetGroups(), user.NodesGroup) {
 		return nil

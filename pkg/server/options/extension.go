@@ -21,6 +21,7 @@ import (
 	"github.com/pinnace-io/pinnace/internal/pki/csr/approver"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/cleaner"
 	"github.com/pinnace-io/pinnace/internal/pki/csr/signer"
+	core "github.com/pinnace-io/pinnace/internal/server"
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -97,9 +98,7 @@ func (e Extension) AllGroups() []registry.Group {
 // StoresNothing reports whether the server needs no etcd in aggregated mode, because all of its resources are computed or are
 // reviews. A group that lists no Resources is assumed to store some.
 func (e Extension) StoresNothing() bool {
-	return !slices.ContainsFunc(e.AllGroups(), func(group registry.Group) bool {
-		return !group.StandaloneOnly && (len(group.Resources) == 0 || slices.ContainsFunc(group.Resources, resource.Resource.Stored))
-	})
+	return !slices.ContainsFunc(e.AllGroups(), core.Stores)
 }
 
 // usesEventTTL reports whether one of e.Groups has a transient kind without a TTL of its own.

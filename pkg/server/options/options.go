@@ -31,6 +31,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	core "github.com/pinnace-io/pinnace/internal/server"
 	"github.com/pinnace-io/pinnace/internal/standalone"
 	"github.com/pinnace-io/pinnace/pkg/admission"
 )
@@ -131,7 +132,7 @@ type Options struct {
 	extension Extension
 	// testKinds is nil except in test servers.
 	testKinds    testkinds.Options
-	hostWebhooks *testkinds.Webhooks
+	hostWebhooks *core.Webhooks
 	// setup is nil until Extend is called.
 	setup *setup
 }

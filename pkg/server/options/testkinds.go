@@ -9,6 +9,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/envtest/testkinds"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
+	core "github.com/pinnace-io/pinnace/internal/server"
 	"github.com/pinnace-io/pinnace/internal/standalone"
 )
 
@@ -61,7 +62,7 @@ func (o *Options) validateTestKinds() []error {
 }
 
 // SetHostWebhooks makes an aggregated test server call webhooks as its host does. It is for use by the test launcher.
-func (o *Options) SetHostWebhooks(host *testkinds.Webhooks) { o.hostWebhooks = host }
+func (o *Options) SetHostWebhooks(host *core.Webhooks) { o.hostWebhooks = host }
 
 // HostWebhooks returns the argument of SetHostWebhooks, or nil.
-func (o *Options) HostWebhooks() *testkinds.Webhooks { return o.hostWebhooks }
+func (o *Options) HostWebhooks() *core.Webhooks { return o.hostWebhooks }

@@ -41,7 +41,7 @@ func TrustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 func publishBundles(ctx context.Context, client certificatesclient.ClusterTrustBundleInterface, authority Authority, allCAs []Authority) error {
 	stored, err := client.List(ctx, metav1.ListOptions{LabelSelector: pkiv1alpha1.AuthorityLabel})
 	if apierrors.IsNotFound(err) {
-		return nil // a test server for a Kubernetes version without the resource
+		return nil // the server does not serve them, as before Kubernetes had the resource
 	}
 	if err != nil {
 		return fmt.Errorf("listing ClusterTrustBundles: %w", err)
