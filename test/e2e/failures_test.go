@@ -14,7 +14,7 @@ const (
 
 func failureSteps() []step {
 	return []step{
-		{"cluster", createReadmeCluster},
+		{"cluster", createTutorialCluster},
 		{"install", installSpread},
 		{"new-namespace", enableNamespace},
 		{"drain", func(sh *shell) { forEachWorker(sh, drainWorker) }},

@@ -4,7 +4,6 @@
 package e2e
 
 import (
-	"path/filepath"
 	"strings"
 	"time"
 )
@@ -17,7 +16,7 @@ const (
 
 func podLoginSteps() []step {
 	return []step{
-		{"readme", followStandaloneReadme},
+		{"example", runExampleSigner},
 		{"doctor", func(sh *shell) { sh.run(`pinnace doctor | grep -E '^ok +pod-logins +pods can log in'`) }},
 		{"short-token", shortenPodToken},
 		{"restart", restartUnderPod},
@@ -32,9 +31,9 @@ func podLoginSteps() []step {
 	}
 }
 
-// followStandaloneReadme skips make, because the images are already built.
-func followStandaloneReadme(sh *shell) {
-	sh.run("make() { :; }\n" + sh.block(filepath.Join(sh.root, "README.md"), "Run it standalone", 1))
+// runExampleSigner skips make, because the images are already built.
+func runExampleSigner(sh *shell) {
+	sh.run("make() { :; }\n" + sh.docs("operations/standalone.md", "Try it in kind", 1))
 	sh.expect(`standalone get csr/robot -o 'jsonpath={.status.certificate}' | openssl base64 -d -A > robot.crt
 		openssl x509 -in robot.crt -noout -issuer -nameopt RFC2253`, "issuer=CN=example-ca")
 }

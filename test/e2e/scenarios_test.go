@@ -58,7 +58,7 @@ func scenarios() []scenario {
 			{"network-policy", isolateEtcd},
 		}},
 		{"helm", []step{
-			{"cluster", createReadmeCluster},
+			{"cluster", createTutorialCluster},
 			{"quick-start", followQuickStart},
 			{"install", installForMTLS},
 			{"doctor", doctor},

@@ -224,7 +224,7 @@ func TestDocsGiveKindItsOwnKubeconfig(t *testing.T) {
 	}
 }
 
-// The end-to-end tests run the README's commands, which the kind tutorial explains.
+// The end-to-end tests run the kind tutorial's commands, so the README shows no others for a cluster.
 func TestKindTutorialHasTheCommandsOfTheReadme(t *testing.T) {
 	t.Parallel()
 	pages := readFiles(t, `^(README|kind)\.md$`)
@@ -240,7 +240,13 @@ func TestKindTutorialHasTheCommandsOfTheReadme(t *testing.T) {
 	}
 	_, quickStart, _ := strings.Cut(pages["README.md"], "\n### Run it in a cluster\n")
 	quickStart, _, _ = strings.Cut(quickStart, "\n### ")
-	if diff := cmp.Diff(commands(quickStart), commands(pages["docs/tutorials/kind.md"])); diff != "" {
-		t.Errorf("commands (-README +tutorial):\n%s", diff)
+	shown, tested := commands(quickStart), commands(pages["docs/tutorials/kind.md"])
+	if len(shown) == 0 {
+		t.Error("the README has no commands for a cluster")
+	}
+	for _, command := range shown {
+		if !slices.Contains(tested, command) {
+			t.Errorf("the kind tutorial lacks the README's command %q", command)
+		}
 	}
 }

@@ -3,23 +3,21 @@
 
 package e2e
 
-import (
-	"path/filepath"
-	"strings"
-)
+import "strings"
 
-// quickStart returns the README's commands for a cluster: those that create it, and those that use it.
+const kindPage = "tutorials/kind.md"
+
+// quickStart returns the kind tutorial's commands: those that create the cluster, and those that use it.
 func quickStart(sh *shell) (create, use string) {
-	const firstUse = "kubectl create namespace"
-	create, use, found := strings.Cut(sh.block(filepath.Join(sh.root, "README.md"), "Three ways to run it", 1), firstUse)
-	if !found {
-		sh.Fatalf("the README's quick start lacks %q", firstUse)
+	var blocks []string
+	for _, heading := range []string{"Install Pinnace", "Issue a certificate", "Run a DaemonSet", "Give a pod a certificate", "Check the installation"} {
+		blocks = append(blocks, sh.docs(kindPage, heading, 1))
 	}
-	return create, firstUse + use
+	return sh.docs(kindPage, "Create a cluster", 1), strings.Join(blocks, "\n")
 }
 
-// createReadmeCluster also binds a policy, which stays for the whole scenario. It skips make, because the image is already built.
-func createReadmeCluster(sh *shell) {
+// createTutorialCluster also binds a policy, which stays for the whole scenario. It skips make, because the image is already built.
+func createTutorialCluster(sh *shell) {
 	create, _ := quickStart(sh)
 	sh.run("make() { :; }\n" + create)
 	sh.run(`kubectl apply -f testdata/policy.yaml`)
