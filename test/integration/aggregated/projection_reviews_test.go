@@ -32,7 +32,7 @@ type review struct {
 	Object, OldObject *appsv1.DaemonSet
 }
 
-// excuse clears the only fields that may differ between twins. docs/operations/daemonsets.md has the same list.
+// excuse clears the only fields that may differ between twins. docs/reference/projection.md has the same list.
 func (r *review) excuse() {
 	r.Request.UID = "" // random for each call
 	for _, ds := range []*appsv1.DaemonSet{r.Object, r.OldObject} {
