@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	backupPage       = "operations/backup-cluster.md"
+	backupPage       = "operations/backup-restore.md"
 	scheduleHeading  = "Schedule backups"
 	namespaceHeading = "Recover from a deleted namespace"
 	// backupDir is the directory on the node that receives the scheduled backups.

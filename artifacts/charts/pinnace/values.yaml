@@ -68,7 +68,7 @@ acme:
   nodePort: 0
   # The pods' port. The Service keeps port 8443.
   containerPort: 8443
-# Scheduled backups in aggregated mode. See docs/operations/backup-cluster.md.
+# Scheduled backups in aggregated mode. See docs/operations/backup-restore.md#schedule-backups.
 backup:
   # A cron expression, such as "0 3 * * *". "" disables backups.
   schedule: ""

@@ -56,7 +56,7 @@ func grantFindings(report grantstate.Report) (out []Finding) {
 	for _, group := range report.Stopped() {
 		finding := Finding{
 			Status: Problem, Message: fmt.Sprintf("%s: %s", grantstate.DescribeState(group.GrantStatus), group),
-			Remedy: group.Message + "; see docs/operations/grants.md",
+			Remedy: group.Message + "; see docs/operations/ca-recovery.md#resume",
 		}
 		if group.State == pkiv1alpha1.GrantWithdrawn {
 			finding.Status = Warning

@@ -75,7 +75,7 @@ func (c *busyCluster) shell(t *testing.T, values, script string) (string, error)
 
 // testRecoverySteps leaves out "pinnace backup" and "pinnace restore", because the kubelet here has no exec. TestE2E runs them.
 func (c *busyCluster) testRecoverySteps(t *testing.T) {
-	blocks := shellBlocks(t, "backup-cluster.md", "Recover from a deleted namespace")
+	blocks := shellBlocks(t, "backup-restore.md", "Recover from a deleted namespace")
 	if len(blocks) != 5 {
 		t.Fatalf("the manual has %d steps, want 5", len(blocks))
 	}

@@ -170,7 +170,7 @@ func TestEventsAndGrants(t *testing.T) {
 	require.FullRun(t)
 	want := map[string][]string{}
 	row := regexp.MustCompile(`(?m)^\| ([^|]+) \|` + strings.Repeat(` (Active|Suspended|Withdrawn) \|`, 4))
-	for _, cells := range row.FindAllStringSubmatch(string(readFile(t, "../../../docs/operations/grants.md")), -1) {
+	for _, cells := range row.FindAllStringSubmatch(string(readFile(t, "../../../docs/operations/ca-recovery.md")), -1) {
 		want[cells[1]] = cells[2:]
 	}
 	require.NoError(t, ts.DiffError(slices.Sorted(maps.Keys(events())), slices.Sorted(maps.Keys(want))))

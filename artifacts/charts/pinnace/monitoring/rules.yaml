@@ -100,7 +100,7 @@ groups:
       summary: Some machines or ACME clients of {{ $labels.job }} cannot renew their certificates.
       description: >-
         They are suspended until an administrator resumes them. "pinnace doctor" names them and the cause.
-        See docs/operations/grants.md#resume.
+        See docs/operations/ca-recovery.md#resume.
 
   - alert: PinnaceListenerUnhealthy
     expr: min by (job, instance, listener) (pinnace_listener_healthy{job=~"pinnace.*"}) == 0
@@ -217,7 +217,7 @@ groups:
       summary: The CA {{ $labels.authority }} signs nothing and has no CRL ({{ $labels.job }}).
       description: >-
         Its key or its database is lost. "pinnace ca list" names the cause and the ways out. See
-        docs/operations/backup-restore.md#lost-keys-or-a-lost-database.
+        docs/operations/ca-recovery.md#lost-keys-or-a-lost-database.
 
   # Without a schedule, this expects a daily "pinnace backup" once there has been one. "for" allows for the first backup and a retry.
   # A new CronJob gets time for its first run, and one that is missing or unreadable counts as overdue.
