@@ -249,14 +249,14 @@ bench-tool: build
 .PHONY: bench
 bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update the performance page (45 minutes; needs Helm)
 	bin/bench requests --write=docs/reference/performance.md --readme=README.md
-	bin/bench summary --write=docs/reference/performance.md --readme=README.md $(BENCH_FLAGS)
+	bin/bench summary --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-issuance
 bench-issuance: bench-tool kube-binaries ## Compare issuance with Kubernetes and step-ca (20 minutes)
-	bin/bench issuance --write=docs/reference/performance-ca.md $(BENCH_FLAGS)
-	bin/bench records --write=docs/reference/performance-ca.md
-	bin/bench acme --write=docs/reference/performance-ca.md
-	bin/bench device --write=docs/reference/performance-ca.md
+	bin/bench issuance --write=docs/reference/performance.md $(BENCH_FLAGS)
+	bin/bench records --write=docs/reference/performance.md
+	bin/bench acme --write=docs/reference/performance.md
+	bin/bench device --write=docs/reference/performance.md
 
 .PHONY: bench-memory
 bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs fit in 1 GiB (5 minutes)
@@ -264,16 +264,16 @@ bench-memory: bench-tool kube-binaries ## Check that 100,000 CSRs and 20 LISTs f
 
 .PHONY: bench-revocation
 bench-revocation: bench-tool kube-binaries ## Revoke keys and series among 1,000 and 1,000,000 records (6 minutes)
-	bin/bench revocation --write=docs/reference/performance-ca.md $(BENCH_FLAGS)
+	bin/bench revocation --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-fleet
 bench-fleet: bench-tool kube-binaries ## Keep 1,000 and 10,000 machines renewed, beside step-ca (8 minutes)
-	bin/bench fleet --write=docs/reference/performance-ca.md $(BENCH_FLAGS)
+	bin/bench fleet --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-crd
 bench-crd: bench-tool kube-binaries ## Compare one kind as a CRD and on Pinnace (8 minutes)
 	hack/build-bench-server.sh
-	bin/bench crd --write=docs/reference/performance-framework.md $(BENCH_FLAGS)
+	bin/bench crd --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-sample
 bench-sample: bench-tool kube-binaries ## Compare a generated server with k8s.io/sample-apiserver (6 minutes)
@@ -302,7 +302,7 @@ bench-envtest: bench-tool kube-binaries ## Compare test environments with contro
 
 .PHONY: bench-test-cluster
 bench-test-cluster: bench-tool kube-binaries ## Compare "pinnace test-cluster" with Kubernetes' programs (6 minutes)
-	bin/bench test-cluster --write=docs/reference/performance-framework.md $(BENCH_FLAGS)
+	bin/bench test-cluster --write=docs/reference/performance.md $(BENCH_FLAGS)
 
 .PHONY: bench-optimizations
 bench-optimizations: bench-tool kube-binaries ## Measure each optimization with and without it (35 minutes)

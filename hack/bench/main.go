@@ -31,9 +31,6 @@ type flags struct {
 	before, document string
 	// formatSummary is optional. If it is set, the Markdown document gets its result instead of the full report.
 	formatSummary func(*result) (string, error)
-	// readme is the path of the README to update, if any. The headline function returns the text to write there.
-	readme   string
-	headline func(*result) string
 	// targets is optional. It returns a comparison with our targets, for the full report.
 	targets func(*result) string
 	// peerVersions holds extra lines for the report's header: the versions of programs other than kube-apiserver and etcd.
@@ -179,11 +176,6 @@ func (f *flags) publish(ctx context.Context, command string) (err error) {
 	header := environment.details() + f.peerVersions + fmt.Sprintf("- Duration: %v\n", time.Since(began).Round(time.Second)) + out.conditions(f.run) + "\n"
 	if err := errors.Join(saveReport(command, header+body), writeSamples(resultPath(command, ".txt"), out, f.run)); err != nil {
 		return err
-	}
-	if f.readme != "" {
-		if err := writeDocument(f.readme, command, f.headline(out)+out.confidenceWarning(f.run)); err != nil {
-			return err
-		}
 	}
 	if f.document == "" {
 		return nil

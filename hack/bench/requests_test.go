@@ -79,19 +79,17 @@ func TestRequestTargets(t *testing.T) {
 	}
 }
 
-func TestHeadlineNamesTheWorstRealisticRequest(t *testing.T) {
+func TestHeadlineHasTheWorstRealisticRatio(t *testing.T) {
 	t.Parallel()
 	ratios := exampleRatios()
 	standalone := resultWith(t, standaloneMode, ratios)
 	ratios["Realistic DaemonSet: apply, new"] = 1.6
 	aggregated := resultWith(t, aggregatedMode, ratios)
 	standalone.doubts, aggregated.doubts = []string{"the machine was busy"}, []string{"the machine was busy"}
-	const want = `| CPU time per request | Standalone, to kube-apiserver + etcd | Aggregated, to native kinds |
-|----------------------|-------------------------------------:|----------------------------:|
-| Realistic DaemonSet  |                         0.55 to 1.04 |                0.58 to 1.60 |
-| Its worst request    |                            get, JSON |                  apply, new |
-| CSR                  |                         0.80 to 2.00 |                0.80 to 2.00 |
-| Its worst request    |                              approve |                     approve |
+	const want = `| Requests for a      | Standalone mode | Aggregated mode |
+|---------------------|----------------:|----------------:|
+| Realistic DaemonSet |    0.55 to 1.04 |    0.58 to 1.60 |
+| CSR                 |    0.80 to 2.00 |    0.80 to 2.00 |
 
 **Low confidence: the machine was busy.**
 `

@@ -94,14 +94,14 @@ func (r requestsResult) extremes(of subject) (best, worst comparison) {
 
 // requestsHeadline returns the README's table.
 func requestsHeadline(standalone, aggregated requestsResult) string {
-	rows := [][]string{{"CPU time per request", "Standalone, to kube-apiserver + etcd", "Aggregated, to native kinds"}, nil}
+	rows := [][]string{{"Requests for a", "Standalone mode", "Aggregated mode"}, nil}
 	for _, of := range []subject{realistic, csr} {
-		span, highest := []string{string(of)}, []string{"Its worst request"}
+		row := []string{string(of)}
 		for _, r := range []requestsResult{standalone, aggregated} {
 			best, worst := r.extremes(of)
-			span, highest = append(span, digits(best.ratio())+" to "+digits(worst.ratio())), append(highest, worst.op.verb)
+			row = append(row, digits(best.ratio())+" to "+digits(worst.ratio()))
 		}
-		rows = append(rows, span, highest)
+		rows = append(rows, row)
 	}
 	doubts := slices.Concat(standalone.doubts, aggregated.doubts)
 	slices.Sort(doubts)

@@ -9,7 +9,6 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/perf/benchmath"
@@ -57,7 +56,6 @@ func summaryWorkloads() []string {
 func summarize(ctx context.Context, args []string) error {
 	// The performance page shows no latency or throughput, so keep measurements even if fsync latency changes.
 	set, f := newFlags("bench summary", run{rounds: 5, minRounds: 5, limit: 18 * time.Minute, allowNoisy: true, skipLatency: true})
-	set.StringVar(&f.readme, "readme", "", "replace the generated ratios in this Markdown file")
 	_ = set.Parse(args) // exits on error
 	assets, err := kube.Assets()
 	if err != nil {
@@ -68,7 +66,6 @@ func summarize(ctx context.Context, args []string) error {
 	f.parts = selectWorkloads(func(name string) bool { return slices.Contains(summaryWorkloads(), name) })
 	names := summaryNames{baseline: f.contenders[0].name, server: f.contenders[1].name}
 	f.formatSummary = func(out *result) (string, error) { return out.summary(rows, names, filepath.Dir(f.document)) }
-	f.headline = func(out *result) string { return out.summaryRatios(names) }
 	f.targets = func(out *result) string { return out.summaryTargets(rows, names) }
 	return f.publish(ctx, "make bench")
 }
@@ -94,22 +91,6 @@ func (out *result) summary(rows []summaryRow, names summaryNames, dir string) (s
 	}
 	title := server + " relative to " + baseline + " (lower is better)"
 	return fmt.Sprintf("![%s](%s)\n\n%s", title, chartFile, markdown(table)), drawRatios(filepath.Join(dir, chartFile), title, bars)
-}
-
-func (out *result) summaryRatios(names summaryNames) string {
-	table := [][]string{{"Standalone", "Ratio to " + names.baseline}, nil}
-	add := func(label string, f figure, workloads ...string) {
-		var ratios []float64
-		for _, name := range workloads {
-			ratios = append(ratios, out.medianRatio(point{name, f}, names))
-		}
-		extremes := slices.Compact([]string{digits(slices.Min(ratios)), digits(slices.Max(ratios))})
-		table = append(table, []string{label, strings.Join(extremes, " to ")})
-	}
-	add("CPU time to list 1,000 DaemonSets as JSON", cpuPerRequest, "LIST 1,000 DaemonSets, JSON")
-	add("Anonymous memory when idle", anonymousMiB, "idle")
-	add("Anonymous memory after updates or lists", anonymousMiB, "after the updates", "after the read workloads")
-	return markdown(table)
 }
 
 func (out *result) summaryTargets(rows []summaryRow, names summaryNames) string {

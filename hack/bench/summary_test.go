@@ -47,20 +47,11 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-func TestSummaryRatios(t *testing.T) {
+func TestSummaryTargets(t *testing.T) {
 	t.Parallel()
 	out := &result{samples: map[point]map[string][]float64{}}
 	for i, row := range summaryRows() {
 		out.samples[row.point] = map[string][]float64{"theirs": {100}, "ours": {float64(10 + 10*i)}}
-	}
-	const want = `| Standalone                                | Ratio to theirs |
-|-------------------------------------------|----------------:|
-| CPU time to list 1,000 DaemonSets as JSON |            0.10 |
-| Anonymous memory when idle                |            0.40 |
-| Anonymous memory after updates or lists   |    0.50 to 0.70 |
-`
-	if diff := cmp.Diff(want, out.summaryRatios(summaryNames{"theirs", "ours"})); diff != "" {
-		t.Errorf("ratios (-want +got):\n%s", diff)
 	}
 	targets := []string{"0.23: **missed**", "0.45: **missed**", "0.56: **missed**", "0.61: **missed**", "0.94: met"}
 	if diff := cmp.Diff(targets, lastColumn(out.summaryTargets(summaryRows(), summaryNames{"theirs", "ours"}))); diff != "" {
