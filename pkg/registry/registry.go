@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The Pinnace Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package registry lists the API groups that both modes serve, and their storage constructors. registry-gen generates that list.
+// Package registry lists the core's API groups, which both modes serve, and their storage constructors. registry-gen generates that list.
 // It also generates pkg/registry/<group>/rest and each resource's storage package. The strategies in
 // pkg/registry/<group>/<resource> are hand-written.
 package registry

@@ -193,7 +193,7 @@ func TestEveryInternalFolderHasAFeature(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, folder := range folders {
-		if _, listed := rows[folder]; !listed {
+		if _, listed := rows[folder]; !listed && !isTestSupport(folder) {
 			t.Errorf("%s is missing from the table in %s", folder, layersPage)
 		}
 	}

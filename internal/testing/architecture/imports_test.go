@@ -96,7 +96,7 @@ func TestGenericCodeNamesNoKind(t *testing.T) {
 	declaration := regexp.MustCompile(`Kind: +("\w+"),\s+Plural: +("\w+")`)
 	names := map[string]bool{}
 	for file, source := range sources {
-		if isWithinAny(file, "pkg/apis", "internal/standalone/apis") && filepath.Base(file) == "zz_generated.install.go" {
+		if isWithinAny(file, "pkg/apis", "internal/standalone/apis", "internal/pki/apis") && filepath.Base(file) == "zz_generated.install.go" {
 			for _, match := range declaration.FindAllStringSubmatch(source, -1) {
 				names[match[1]], names[match[2]] = true, true
 			}
@@ -199,11 +199,19 @@ func TestCheckImport(t *testing.T) {
 		},
 		"up to the server": {
 			"internal/controllers/namespace", "pkg/server/options",
-			"internal/controllers/namespace imports pkg/server/options, but pkg/server is not below internal/controllers/namespace in " + layersPage,
+			"internal/controllers/namespace imports pkg/server/options, but pkg/server is not below internal/controllers in " + layersPage,
 		},
-		"within a layer": {
+		"the core to a feature": {
+			"internal/server", "internal/pki/privateca",
+			"internal/server imports internal/pki/privateca, but internal/pki is not below internal/server in " + layersPage,
+		},
+		"a component to a feature's types": {
+			"internal/controllers", "pkg/apis/pki/v1alpha1",
+			"internal/controllers imports pkg/apis/pki/v1alpha1, but pkg/apis/pki is not below internal/controllers in " + layersPage,
+		},
+		"a registry to admission": {
 			"pkg/registry/apps/daemonset", "pkg/admission/lifecycle",
-			"pkg/registry/apps/daemonset imports pkg/admission/lifecycle, but pkg/admission is not below pkg/registry in " + layersPage,
+			"pkg/registry/apps/daemonset imports pkg/admission/lifecycle, but a registry must not know admission",
 		},
 		"up from a nested component": {
 			"internal/pki/ca/keyring", "internal/pki/revocation",
@@ -212,7 +220,7 @@ func TestCheckImport(t *testing.T) {
 		"an exception": {"internal/backup", "internal/pki/grantstate", ""},
 		"beside an exception": {
 			"internal/backup", "internal/pki/grants",
-			"internal/backup imports internal/pki/grants, but internal/pki is not below internal/backup in " + layersPage,
+			"internal/backup imports internal/pki/grants, which is another feature",
 		},
 		"between libraries": {
 			"internal/kube/builtin", "internal/kube/kubegroups",
@@ -220,11 +228,11 @@ func TestCheckImport(t *testing.T) {
 		},
 		"a standalone strategy to admission": {
 			"internal/standalone/registry/rbac/role", "pkg/admission",
-			"internal/standalone/registry/rbac/role imports pkg/admission, but pkg/admission is not below internal/standalone/registry in " + layersPage,
+			"internal/standalone/registry/rbac/role imports pkg/admission, but a registry must not know admission",
 		},
 		"a standalone kind in pkg": {
 			"pkg/registry/table", "internal/standalone/apis/core",
-			"pkg/registry/table imports internal/standalone/apis/core, which is only for standalone mode",
+			"pkg/registry/table imports internal/standalone/apis/core, but internal/standalone is not below pkg/registry in " + layersPage,
 		},
 		"test support": {
 			"cmd/pinnace", "internal/testing/gen",

@@ -19,10 +19,10 @@ const (
 	useTraits  = "but must serve all kinds alike; use storagetraits.Declare beside the kind's declaration"
 )
 
-// place is the position of a directory in the architecture page's table. Layer 0 is the top.
+// place is the position of a directory in the architecture page's table. Row 0 is the top.
 type place struct {
-	layer, row int
-	library    bool
+	layer string
+	row   int
 }
 
 // layers maps each directory in that table to its place.
@@ -41,8 +41,7 @@ func readLayers(t *testing.T) layers {
 	for _, cells := range regexp.MustCompile(`(?m)^\|([^|]*)\|([^|]*)\|`).FindAllStringSubmatch(section, -1) {
 		at.row++
 		if name := strings.TrimSpace(cells[1]); name != "" { // a row without a name continues the layer
-			at.layer++
-			at.library = name == "Libraries"
+			at.layer = name
 		}
 		for _, dir := range localLinks(layersPage, cells[2]) {
 			if _, err := fs.Stat(repository(), dir); err != nil {
@@ -79,12 +78,14 @@ func isTestSupport(path string) bool {
 	return isWithin(path, "internal/testing") || isWithin(path, "test") || isWithin(path, "hack")
 }
 
-// exceptions lists what a component may import, although it is not in a lower layer.
-var exceptions = map[string][]string{
-	"pkg/admission": {"internal/authz"}, // to authorize the use of signers
-	// A restore and doctor must judge grants and leftovers by the same rules as the server.
-	"internal/backup":     {"internal/pki/grantstate"},
-	"internal/cli/doctor": {"internal/pki/grantstate", "internal/aggregated/leftovers"},
+// featureImports lists what a feature may import of another.
+var featureImports = map[string][]string{
+	// An archive has the CA's keys, and a restore must judge its grants and revocations by the same rules as the server.
+	"internal/backup": {
+		"internal/pki/ca/binding", "internal/pki/etcdkeys", "internal/pki/grantstate", "internal/pki/rollback", "internal/pki/signers", "pkg/apis/pki",
+	},
+	// The simulated kubelet knows the signers of pod certificates.
+	"internal/envtest/testkinds": {"internal/pki/signers"},
 }
 
 // checkImport returns a description of the rule that a non-test import violates, or "" if the import is allowed.
@@ -119,15 +120,14 @@ func (l layers) checkImport(from, to string) string {
 		return fmt.Sprintf("%s imports %s, which custom servers and users of pkg/envtest must not link", source, target)
 	case upper == "", lower == "": // TestEveryPackageHasALayer reports unlisted packages.
 		return ""
-	case l[upper].library:
+	case l[upper].layer == "Libraries":
 		return fmt.Sprintf("%s imports %s, but is a library in %s", source, target, layersPage)
-	case isWithinAny(source, "pkg/admission", "pkg/apis", "pkg/generated", "pkg/registry", "internal/authn", "internal/authz") &&
-		isWithin(target, "internal/standalone"):
-		return fmt.Sprintf("%s imports %s, which is only for standalone mode", source, target)
-	case l[upper].row == l[lower].row, isWithinAny(target, exceptions[upper]...):
-		return ""
-	case l[upper].layer >= l[lower].layer:
+	case l[upper].row > l[lower].row:
 		return fmt.Sprintf("%s imports %s, but %s is not below %s in %s", source, target, lower, upper, layersPage)
+	case l[upper].layer == "Features" && l[lower].layer == "Features" && l[upper].row != l[lower].row && !isWithinAny(target, featureImports[upper]...):
+		return fmt.Sprintf("%s imports %s, which is another feature", source, target)
+	case isWithinAny(source, "pkg/registry", "internal/standalone/registry", "internal/pki/registry") && isWithin(target, "pkg/admission"):
+		return fmt.Sprintf("%s imports %s, but a registry must not know admission", source, target)
 	}
 	return ""
 }
@@ -144,7 +144,7 @@ func hasKinds(path string) bool {
 	if path == "pkg/apis/resource" || path == "pkg/apis/scheme" || isWithin(path, "k8s.io/api/apidiscovery") {
 		return false
 	}
-	return isWithinAny(path, "pkg/apis", "internal/standalone", "internal/kube/builtin", "internal/pki/signers",
+	return isWithinAny(path, "pkg/apis", "internal/standalone", "internal/kube/builtin", "internal/pki/apis", "internal/pki/signers",
 		"k8s.io/api", "k8s.io/apiextensions-apiserver/pkg/apis", "k8s.io/kube-aggregator/pkg/apis")
 }
 

@@ -213,6 +213,7 @@ func schemaFunctions(t *testing.T, name string) map[string]string {
 func TestGeneratedCodeMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	ours := schemaFunctions(t, "zz_generated.openapi.go")
+	maps.Copy(ours, schemaFunctions(t, "../../../internal/pki/generated/openapi/zz_generated.openapi.go"))
 	maps.Copy(ours, schemaFunctions(t, "../../../internal/standalone/generated/openapi/zz_generated.openapi.go"))
 	upstream := schemaFunctions(t, filepath.Join(upstreamDir(t), "pkg", "generated", "openapi", "zz_generated.openapi.go"))
 	definitions := builtingroups.Definitions(func(string) spec.Ref { return spec.Ref{} })
