@@ -30,9 +30,9 @@ type Config struct {
 // Feature makes a server finish restores and moves before it reads its data, and serve and schedule backups afterwards.
 func Feature(c Config) server.Feature {
 	return server.Feature{
-		BeforeEtcd: func(ctx context.Context, s server.Settings) error { return ApplyPending(ctx, s.DataDir) },
-		AfterEtcd:  c.awaitData,
-		New:        c.newParts,
+		PrepareDataDir: func(ctx context.Context, s server.Settings) error { return ApplyPending(ctx, s.DataDir) },
+		AfterEtcd:      c.awaitData,
+		New:            c.newParts,
 	}
 }
 
@@ -42,12 +42,12 @@ func (c Config) awaitData(ctx context.Context, db server.Database) error {
 	if !ok {
 		return nil
 	}
-	if db.Aggregated != nil {
+	if db.Settings.Aggregated != nil {
 		// Wait before any key is read from a Secret, because a restore replaces the Secrets too.
-		return Database{KV: external.KV(), Prefix: db.EtcdPrefix(), GroupSuffix: db.Aggregated.GroupSuffix}.AwaitRestore(ctx)
+		return Database{KV: external.KV(), Prefix: db.Settings.EtcdPrefix(), GroupSuffix: db.Settings.Aggregated.GroupSuffix}.AwaitRestore(ctx)
 	}
 	logger := progress.Logger(ctx)
-	move := Move{DataDir: db.DataDir, Target: external, Prefix: db.EtcdPrefix(), Progress: func(line string) { logger.Info(line) }}
+	move := Move{DataDir: db.Settings.DataDir, Target: external, Prefix: db.Settings.EtcdPrefix(), Progress: func(line string) { logger.Info(line) }}
 	if c.MoveEmbeddedEtcd {
 		return move.Run(ctx)
 	}
@@ -57,10 +57,10 @@ func (c Config) awaitData(ctx context.Context, db server.Database) error {
 func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, error) {
 	var tasks []server.Task
 	if c.CronJob != "" {
-		cronJobs := core.HostClient.BatchV1().CronJobs(core.Aggregated.Namespace)
+		cronJobs := core.HostClient.BatchV1().CronJobs(core.Settings.Aggregated.Namespace)
 		tasks = append(tasks, func(ctx context.Context) { ExportCronJobMetrics(ctx, cronJobs, c.CronJob) })
 	}
-	if core.DataDir != "" {
+	if core.Settings.DataDir != "" {
 		tasks = append(tasks, c.dataDirTasks(ctx, core)...)
 	} else if c.Dir != "" {
 		server.LogIgnoredFlag(ctx, "--backup-dir")
@@ -70,7 +70,7 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 
 func (c Config) dataDirTasks(ctx context.Context, core *server.Core) []server.Task {
 	embedded, _ := core.Backend.(*etcd.Embedded)
-	source := Source{DataDir: core.DataDir, Etcd: embedded, RequireCA: core.OwnCA != nil}
+	source := Source{DataDir: core.Settings.DataDir, Etcd: embedded, RequireCA: core.OwnCA != nil}
 	if c.Dir == "" {
 		ExportMetrics(source.DataDir, 0)
 		return []server.Task{source.Serve}

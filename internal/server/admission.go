@@ -90,16 +90,16 @@ func (c *Config) newPlugins() (Plugins, *hostquota.Initializer, error) {
 	if err != nil {
 		return Plugins{}, nil, err
 	}
-	hostapi.RegisterAdmissionInformers(c.Informers, c.Admission)
+	hostapi.RegisterAdmissionInformers(c.Informers, c.Settings.Admission)
 	parameters := policyparams.NewInitializer(c.Informers, c.HostClient, dynamicClient, c.Generic.DrainedNotify())
 	// The server's own writes do not depend on the host's quotas.
 	quota := hostquota.NewInitializer(hostquota.Config{Host: client, IsExempt: requestctx.IsServerUser, Stop: c.Generic.DrainedNotify()})
-	if c.Admission == nil {
+	if c.Settings.Admission == nil {
 		return Plugins{Parameters: parameters}, quota, nil
 	}
 
-	options := *c.Admission
-	config := PluginConfig{Decorators: slices.Clone(options.Decorators), Foreign: c.foreign()}
+	options := *c.Settings.Admission
+	config := PluginConfig{Decorators: slices.Clone(options.Decorators), Foreign: c.single.foreign()}
 	for _, parts := range c.features {
 		if parts.ConfigurePlugins != nil {
 			parts.ConfigurePlugins(&config)
@@ -127,7 +127,7 @@ func transformWebhooks(factory informers.SharedInformerFactory, transform cache.
 }
 
 func (c *Config) isEssential(a admission.Attributes, _ metav1.Object) bool {
-	return slices.ContainsFunc(c.Available, func(group Group) bool {
+	return slices.ContainsFunc(c.Settings.Available, func(group Group) bool {
 		if !group.Essential {
 			return false
 		}

@@ -46,7 +46,7 @@ type aggregatedMode struct {
 }
 
 func newAggregatedMode(c *Config) (mode, error) {
-	cluster, err := loadKubeconfig(c.Aggregated.Kubeconfig)
+	cluster, err := loadKubeconfig(c.Settings.Aggregated.Kubeconfig)
 	if err != nil {
 		return nil, err
 	}
@@ -66,8 +66,8 @@ func (m aggregatedMode) selectGroups(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, apiServiceLookupTimeout)
 	defer cancel()
 	var taken []string
-	for _, group := range m.Available {
-		native, suffix := group.GroupVersion(), m.Aggregated.GroupSuffix
+	for _, group := range m.Settings.Available {
+		native, suffix := group.GroupVersion(), m.Settings.Aggregated.GroupSuffix
 		renamed := schema.GroupVersion{Group: kubegroups.WithSuffix(native.Group, suffix), Version: native.Version}
 		switch {
 		case group.StandaloneOnly:
@@ -100,7 +100,7 @@ func (m aggregatedMode) selectGroups(ctx context.Context) error {
 
 // prepareCertificates loads or generates the serving certificate that the replicas share in a Secret.
 func (m aggregatedMode) prepareCertificates(ctx context.Context, _ []Feature) (genericoptions.GeneratableKeyCert, error) {
-	servingCert := m.SecureServing.ServerCert
+	servingCert := m.Settings.SecureServing.ServerCert
 	if servingCert.CertKey.CertFile != "" {
 		return servingCert, nil
 	}
@@ -122,7 +122,7 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 	if err != nil {
 		return nil, fmt.Errorf("--kubeconfig: %w", err)
 	}
-	namespace, service := m.Aggregated.Namespace, m.Aggregated.Service
+	namespace, service := m.Settings.Aggregated.Namespace, m.Settings.Aggregated.Service
 	name := service + "." + namespace
 	var apiServices []string
 	for _, group := range m.Served {
@@ -134,10 +134,10 @@ func (m aggregatedMode) newServingCertController(ctx context.Context) (*servingc
 		Secrets:      client,
 		Dynamic:      dynamicClient,
 		Namespace:    namespace,
-		Name:         m.Aggregated.ServingSecret,
+		Name:         m.Settings.Aggregated.ServingSecret,
 		Service:      service,
 		APIServices:  apiServices,
-		ServingNames: append([]string{name, name + ".svc", name + ".svc.cluster.local"}, m.ServingNames...),
+		ServingNames: append([]string{name, name + ".svc", name + ".svc.cluster.local"}, m.Settings.ServingNames...),
 		Clock:        m.clusterClock,
 	})
 }
@@ -148,7 +148,7 @@ func (m aggregatedMode) connect(ctx context.Context) error {
 	m.HostConfig.ContentType = runtime.ContentTypeProtobuf
 	m.HostConfig.Wrap(tracing.WrapperFor(m.Generic.TracerProvider))
 
-	auth := m.Aggregated.Delegation
+	auth := m.Settings.Aggregated.Delegation
 	auth.ClientConfig = m.cluster
 	if err := auth.ApplyTo(ctx, m.Generic); err != nil {
 		return err
@@ -176,7 +176,7 @@ func (m aggregatedMode) configure(context.Context) error {
 	// such as the namespace controller.
 	m.failFast = true
 
-	if !m.SecureServing.DisableHTTP2Serving {
+	if !m.Settings.SecureServing.DisableHTTP2Serving {
 		m.Serving.GoAway = &goaway.Config{Chance: config.GoawayChance}
 		m.Serving.Failover = m.failover.Run
 		config.GoawayChance = 0 // package goaway sends the GOAWAY frames instead of the k8s.io/apiserver filter
@@ -187,18 +187,18 @@ func (m aggregatedMode) configure(context.Context) error {
 	// Export the expiry metric for a user-provided certificate. The metric is already exported for a generated certificate.
 	// Expiry does not affect readiness in this mode, because an APIService that skips TLS verification still works with an
 	// expired certificate.
-	if m.SecureServing.ServerCert.CertKey.CertFile != "" {
+	if m.Settings.SecureServing.ServerCert.CertKey.CertFile != "" {
 		localca.ExportServingExpiry(config.SecureServing.Cert)
 	}
-	if m.signers == nil {
+	if m.single.signers == nil {
 		return nil
 	}
-	return m.addLeaderElected(signersLease, m.signers.Elected)
+	return m.addLeaderElected(signersLease, m.single.signers.Elected)
 }
 
 // leaderElection returns a configuration that uses a Lease in the host cluster, named after the server's Service.
 func (m aggregatedMode) leaderElection(name string) *controllers.LeaderElectionConfig {
-	namespace, service := m.Aggregated.Namespace, m.Aggregated.Service
+	namespace, service := m.Settings.Aggregated.Namespace, m.Settings.Aggregated.Service
 	election := &controllers.LeaderElectionConfig{ClientConfig: m.cluster, Namespace: namespace, Name: service + "-" + name}
 	if m.Backend != nil {
 		election.StorageChecks = m.Backend.HealthChecks()

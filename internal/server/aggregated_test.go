@@ -41,7 +41,7 @@ func TestGroupServedByCRDs(t *testing.T) {
 	} {
 		m := aggregatedMode{Config: &Config{}, cluster: &rest.Config{Host: cluster.URL}}
 		toys := registry.Group{Group: resource.Group{Name: "toys.example.com", Version: c.versions[0].Name, Versions: c.versions}}
-		m.Aggregated, m.Available = &Aggregated{GroupSuffix: c.suffix}, []Group{{Group: toys}}
+		m.Settings.Aggregated, m.Settings.Available = &Aggregated{GroupSuffix: c.suffix}, []Group{{Group: toys}}
 		err := m.selectGroups(t.Context())
 		if (err != nil) != c.conflict || (err != nil && !strings.Contains(err.Error(), "toys.example.com/v1 from CustomResourceDefinitions")) {
 			t.Errorf("%s: got %v, want conflict = %t", name, err, c.conflict)

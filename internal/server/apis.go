@@ -45,13 +45,13 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		storage, err := group.Storage(registry.Deps{
 			Scheme:        c.Scheme.Scheme,
 			GroupVersion:  served.As,
-			Clock:         c.Clock,
+			Clock:         c.Settings.Clock,
 			RESTOptions:   restOptions,
 			Authenticator: c.Generic.Authentication.Authenticator,
 			Audiences:     c.Generic.Authentication.APIAudiences,
 			Authorizer:    c.Generic.Authorization.Authorizer,
 			Rules:         c.rules,
-			TTL:           c.EventTTL,
+			TTL:           c.Settings.EventTTL,
 			Dependencies:  c.Dependencies,
 		})
 		if err != nil {
@@ -87,7 +87,7 @@ func (c *Config) installAPIs(server *genericapiserver.GenericAPIServer) error {
 		return err
 	}
 	return endpoints.Install(server, endpoints.Config{
-		Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches, Proxied: c.Aggregated != nil, Foreign: foreign, Delegated: &c.Delegated,
+		Generic: c.Generic, Scheme: c.Scheme, Watches: c.watches, Proxied: c.Settings.Aggregated != nil, Foreign: foreign, Delegated: &c.Delegated,
 	}, apis)
 }
 
@@ -106,5 +106,5 @@ func hubVersions(group registry.Group, plurals []string) map[string]string {
 
 // hasBuiltinStorage compares the storage functions, because a program can wrap the one in Groups and keep the group's name.
 func (c *Config) hasBuiltinStorage(group registry.Group) bool {
-	return slices.ContainsFunc(c.Available, func(known Group) bool { return known.Builtin && known.HasStorageOf(group) })
+	return slices.ContainsFunc(c.Settings.Available, func(known Group) bool { return known.Builtin && known.HasStorageOf(group) })
 }

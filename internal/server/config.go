@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/endpoints/discovery/aggregated"
 	apiserverfeatures "k8s.io/apiserver/pkg/features"
@@ -17,6 +18,7 @@ import (
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	basecompatibility "k8s.io/component-base/compatibility"
 	"k8s.io/component-base/metrics/prometheus/compatversion"
 
@@ -46,7 +48,7 @@ type Config struct {
 
 	mode     mode
 	features features
-	singles
+	single   singles
 	requestPath
 	lifecycle
 	resources
@@ -58,7 +60,7 @@ type mode interface {
 	selectGroups(ctx context.Context) error
 	// prepareCertificates returns the serving certificate: the one from --tls-cert-file, or a generated one.
 	prepareCertificates(ctx context.Context, features []Feature) (genericoptions.GeneratableKeyCert, error)
-	// connect sets HostConfig, and loads the CAs that the server trusts.
+	// connect sets HostConfig, and decides whom the server trusts: its client CAs, or in aggregated mode the host.
 	connect(ctx context.Context) error
 	// configure completes authentication and authorization, and adds the mode's own components.
 	configure(ctx context.Context) error
@@ -83,6 +85,14 @@ type requestPath struct {
 // NewConfig locks the data directory, starts or connects to etcd, loads certificates, binds the port, and builds the features
 // and the server's own components. On error it releases what it has opened.
 func NewConfig(ctx context.Context, settings Settings, features ...Feature) (_ *Config, err error) {
+	for _, feature := range features {
+		if feature.Configure == nil {
+			continue
+		}
+		if err := feature.Configure(&settings); err != nil {
+			return nil, err
+		}
+	}
 	c := &Config{}
 	c.Settings, c.watches = settings, endpoints.NewWatchRoutes()
 	defer func() {
@@ -92,7 +102,7 @@ func NewConfig(ctx context.Context, settings Settings, features ...Feature) (_ *
 	}()
 
 	// A server can allow privileged containers for its own requests, but cannot refuse them if the whole process allows them.
-	if !c.AllowPrivileged {
+	if !c.Settings.AllowPrivileged {
 		if err := podtemplate.AllowPrivileged(false); err != nil {
 			return nil, err
 		}
@@ -122,7 +132,7 @@ func NewConfig(ctx context.Context, settings Settings, features ...Feature) (_ *
 	if err != nil {
 		return nil, err
 	}
-	if c.listener, err = serving.Listen(ctx, c.SecureServing); err != nil {
+	if c.listener, err = serving.Listen(ctx, c.Settings.SecureServing); err != nil {
 		return nil, err
 	}
 	if c.Generic, err = c.newGenericConfig(ctx, servingCert); err != nil {
@@ -141,7 +151,7 @@ func NewConfig(ctx context.Context, settings Settings, features ...Feature) (_ *
 }
 
 func newMode(c *Config) (mode, error) {
-	if c.Aggregated == nil {
+	if c.Settings.Aggregated == nil {
 		return standaloneMode{c}, nil
 	}
 	return newAggregatedMode(c)
@@ -149,7 +159,7 @@ func newMode(c *Config) (mode, error) {
 
 func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoptions.GeneratableKeyCert) (*genericapiserver.Config, error) {
 	config := genericapiserver.NewConfig(c.Scheme.Codecs)
-	if err := c.ServerRun.ApplyTo(config); err != nil {
+	if err := c.Settings.ServerRun.ApplyTo(config); err != nil {
 		return nil, err
 	}
 	effective := version.Effective(config.EffectiveVersion)
@@ -157,7 +167,7 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	compatversion.RecordCompatVersionInfo(ctx, basecompatibility.DefaultKubeComponent,
 		effective.BinaryVersion().String(), effective.EmulationVersion().String(), effective.MinCompatibilityVersion().String())
 
-	secureServing := *c.SecureServing
+	secureServing := *c.Settings.SecureServing
 	secureServing.Listener, secureServing.ServerCert = c.listener, servingCert
 	if err := configfiles.ApplyServing(ctx, secureServing, config); err != nil {
 		return nil, err
@@ -167,14 +177,14 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 	}
 	config.PublicAddress = serving.PublicAddress(secureServing.BindAddress)
 	config.LoopbackClientConfig.DisableCompression = true
-	if c.LoopbackHTTP2 {
+	if c.Settings.LoopbackHTTP2 {
 		config.LoopbackClientConfig.Wrap(loopback.DialOnce())
 	}
-	if c.DisconnectAtShutdown {
+	if c.Settings.DisconnectAtShutdown {
 		c.Serving.Disconnect = config.DrainedNotify()
 	}
 
-	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Definitions, c.Groups))
+	openapi.Apply(config, c.Scheme, c.Served, openapi.Definitions(c.Settings.Definitions, c.Groups))
 	config.AggregatedDiscoveryGroupManager = aggregated.NewResourceManager("apis")
 	config.BuildHandlerChainFunc = c.buildHandlerChain
 	config.LongRunningFunc = endpoints.LongRunning(c.Served)
@@ -182,7 +192,16 @@ func (c *Config) newGenericConfig(ctx context.Context, servingCert genericoption
 }
 
 // connect completes the Core with its clients.
-func (c *Config) connect(ctx context.Context) (err error) {
+func (c *Config) connect(ctx context.Context) error {
+	// All loopback clients share this transport, which the wrapper for tracing would hide.
+	transport, err := rest.TransportFor(c.loopbackConfig())
+	if err != nil {
+		return err
+	}
+	c.closeIdle = func() { utilnet.CloseIdleConnectionsFor(transport) }
+	if err := c.Settings.Tracing.ApplyTo(nil, c.Generic); err != nil {
+		return fmt.Errorf("--tracing-config-file: %w", err)
+	}
 	if err := c.mode.connect(ctx); err != nil {
 		return err
 	}
@@ -206,14 +225,14 @@ func (c *Config) buildFeatures(ctx context.Context, features []Feature) error {
 		c.Serving.Listeners = append(c.Serving.Listeners, parts.Listeners...)
 		c.postStartHooks = append(c.postStartHooks, parts.PostStartHooks...)
 		c.tasks, c.servingTasks = append(c.tasks, parts.Tasks...), append(c.servingTasks, parts.ServingTasks...)
-		if err := c.singles.add(parts); err != nil {
+		if err := c.single.add(parts); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// applyComponents adds authentication, authorization, admission, flow control, tracing, audit and storage to c.Generic.
+// applyComponents adds authentication, authorization, admission, flow control, audit and storage to c.Generic.
 func (c *Config) applyComponents(ctx context.Context) error {
 	config := c.Generic
 	if err := c.mode.configure(ctx); err != nil {
@@ -236,7 +255,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 	if err := c.applyAdmission(); err != nil {
 		return fmt.Errorf("configuring admission: %w", err)
 	}
-	featureOptions := *c.FeatureOptions
+	featureOptions := *c.Settings.FeatureOptions
 	if config.FlowControl != nil { // keep ApplyTo from replacing the flow control that the mode has set up
 		featureOptions.EnablePriorityAndFairness = false
 	}
@@ -246,10 +265,7 @@ func (c *Config) applyComponents(ctx context.Context) error {
 		return err
 	}
 	c.servingTasks = append(c.servingTasks, flowControlInformers.StartWithContext)
-	if err := c.Tracing.ApplyTo(nil, config); err != nil {
-		return fmt.Errorf("--tracing-config-file: %w", err)
-	}
-	if err := (audit.Config{Options: *c.Audit, StayReady: c.Aggregated != nil}).ApplyTo(ctx, config); err != nil {
+	if err := (audit.Config{Options: *c.Settings.Audit, StayReady: c.Settings.Aggregated != nil}).ApplyTo(ctx, config); err != nil {
 		return err
 	}
 	return c.applyStorage()

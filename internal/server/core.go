@@ -32,7 +32,7 @@ import (
 
 // Database is a server whose etcd is open.
 type Database struct {
-	Settings
+	Settings Settings
 	// Backend is nil if the server stores nothing.
 	Backend etcd.Backend
 }
@@ -52,8 +52,8 @@ type Core struct {
 	// Delegated records the groups that custom resources and other servers add to discovery.
 	Delegated endpoints.DelegatedGroups
 
-	// Generic has the serving settings, and in aggregated mode the host's authenticator and authorizer. The server builds the
-	// rest from the features' parts.
+	// Generic has the serving settings. The server builds authentication, authorization, admission and storage from the
+	// features' parts, so read those only in a function that runs later.
 	Generic *genericapiserver.Config
 	// HostConfig connects to the server that stores Namespaces and RBAC: the host, or in standalone mode this server.
 	// HostClient and Informers use it. Copy it before you change it.
@@ -79,7 +79,7 @@ func (c *Core) ServedAs(native schema.GroupVersion) (schema.GroupVersion, error)
 			return group.As, nil
 		}
 	}
-	if !slices.ContainsFunc(c.Available, func(group Group) bool { return group.GroupVersion() == native }) {
+	if !slices.ContainsFunc(c.Settings.Available, func(group Group) bool { return group.GroupVersion() == native }) {
 		return schema.GroupVersion{}, fmt.Errorf("this server does not include %s", native)
 	}
 	return schema.GroupVersion{}, fmt.Errorf("the cluster serves %s itself: set --api-group-suffix to serve it under a different group name", native)
@@ -87,7 +87,7 @@ func (c *Core) ServedAs(native schema.GroupVersion) (schema.GroupVersion, error)
 
 // WithPrivileges applies AllowPrivileged to work outside a request. The handler chain does that for requests.
 func (c *Core) WithPrivileges(ctx context.Context) context.Context {
-	if c.AllowPrivileged {
+	if c.Settings.AllowPrivileged {
 		return privileged.Allow(ctx)
 	}
 	return ctx
@@ -110,7 +110,7 @@ func (c *Core) NetworkClientConfig() *rest.Config {
 // loopbackConfig sets no content type, because some types do not support protobuf.
 func (c *Core) loopbackConfig() *rest.Config {
 	config := rest.CopyConfig(c.Generic.LoopbackClientConfig)
-	if !c.LoopbackHTTP2 {
+	if !c.Settings.LoopbackHTTP2 {
 		// An idle HTTP/2 client does not close its connection on GOAWAY, which would delay shutdown by a second.
 		config.NextProtos = []string{"http/1.1"}
 	}
@@ -120,7 +120,7 @@ func (c *Core) loopbackConfig() *rest.Config {
 // attachLoopback sends in-process requests directly to authorizedHandler, the part of the chain that runs after authorization.
 // It does nothing if tracing is enabled, because in-process requests produce no trace spans. Requests then use the network.
 func (c *Core) attachLoopback(authorizedHandler http.Handler, config *genericapiserver.Config) {
-	if c.Tracing == nil || c.Tracing.ConfigFile == "" {
+	if c.Settings.Tracing == nil || c.Settings.Tracing.ConfigFile == "" {
 		c.inProcess.Attach(authorizedHandler, config)
 	}
 }

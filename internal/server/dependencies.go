@@ -22,18 +22,18 @@ import (
 )
 
 func (c *Config) openDependencies(ctx context.Context) (err error) {
-	if c.OpenDependencies == nil {
+	if c.Settings.OpenDependencies == nil {
 		c.Dependencies = &dependency.Set{}
 		return nil
 	}
-	if c.AwaitHandlers {
+	if c.Settings.AwaitHandlers {
 		c.handlers = &runningHandlers{}
 	}
 	var host dependency.Host
 	if aggregated, ok := c.mode.(aggregatedMode); ok {
 		host = dependency.NewHost(aggregated.cluster)
 	}
-	c.Dependencies, err = c.OpenDependencies(c.WithPrivileges(ctx), host)
+	c.Dependencies, err = c.Settings.OpenDependencies(c.WithPrivileges(ctx), host)
 	return err
 }
 

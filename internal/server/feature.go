@@ -29,8 +29,10 @@ import (
 // Feature is an optional part of a server, such as the private CA. NewConfig calls these functions from top to bottom, each for
 // all features before the next. Each gets what exists by then, and may be nil.
 type Feature struct {
-	// BeforeEtcd runs once the data directory is locked, if the server has one.
-	BeforeEtcd func(context.Context, Settings) error
+	// Configure changes the settings before the server opens anything, such as by adding an API group.
+	Configure func(*Settings) error
+	// PrepareDataDir can change the locked data directory, and CheckDataDir can then refuse it. They run if the server has one.
+	PrepareDataDir, CheckDataDir func(context.Context, Settings) error
 	// AfterEtcd runs once etcd responds and before the server reads from it, if the server stores anything.
 	AfterEtcd func(context.Context, Database) error
 	// AroundOwnCA must call open, which loads or generates the keys of a standalone server's own CA.
@@ -40,10 +42,10 @@ type Feature struct {
 }
 
 // Parts is what a feature adds to the server. Every field is optional. The server uses no part until all features are built.
-// If several features set a field, their steps run in the order of the features, and their wrappers nest with the first innermost.
+// Steps run in the order of the features. Filters, decorators and other wrappers each wrap the ones before them.
 type Parts struct {
 	// The HTTP filters; see handlerchain.go. BeforeAuthentication must never reject a request, because that would not be audited.
-	BeforeAuthentication, AfterAuthorization, BeforeHandler Filter
+	BeforeAuthentication, AfterAuthorization, BeforeHandler []Filter
 
 	WrapAuthenticator func(authenticator.Request) authenticator.Request
 	WrapAuthorizer    func(authorizer.Authorizer) authorizer.Authorizer
@@ -119,13 +121,25 @@ type BootstrapTokens struct {
 	Clock clock.PassiveClock
 }
 
+// runPhase calls one function of each feature that has it.
+func runPhase[Input any](ctx context.Context, all []Feature, input Input, phase func(Feature) func(context.Context, Input) error) error {
+	for _, feature := range all {
+		if run := phase(feature); run != nil {
+			if err := run(ctx, input); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // features holds the parts of all features of a server.
 type features []Parts
 
 // filter applies one field of each feature.
-func (all features) filter(field func(Parts) Filter, handler http.Handler, config *genericapiserver.Config) http.Handler {
+func (all features) filter(field func(Parts) []Filter, handler http.Handler, config *genericapiserver.Config) http.Handler {
 	for _, parts := range all {
-		if wrap := field(parts); wrap != nil {
+		for _, wrap := range field(parts) {
 			handler = wrap(handler, config)
 		}
 	}

@@ -25,13 +25,13 @@ func featureWith(parts server.Parts) server.Feature {
 
 func TestFeatureFilters(t *testing.T) {
 	t.Parallel()
-	mark := func(name string) server.Filter {
-		return func(next http.Handler, _ *genericapiserver.Config) http.Handler {
+	mark := func(name string) []server.Filter {
+		return []server.Filter{func(next http.Handler, _ *genericapiserver.Config) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				w.Header().Add("Passed", name)
 				next.ServeHTTP(w, r)
 			})
-		}
+		}}
 	}
 	admin := startStandalone(t,
 		featureWith(server.Parts{BeforeHandler: mark("handler"), AfterAuthorization: mark("first"), BeforeAuthentication: mark("outside")}),
@@ -56,8 +56,10 @@ func TestFeaturePhases(t *testing.T) {
 			return nil
 		}
 		return server.Feature{
-			BeforeEtcd: func(context.Context, server.Settings) error { return called("BeforeEtcd") },
-			AfterEtcd:  func(context.Context, server.Database) error { return called("AfterEtcd") },
+			Configure:      func(*server.Settings) error { return called("Configure") },
+			PrepareDataDir: func(context.Context, server.Settings) error { return called("PrepareDataDir") },
+			CheckDataDir:   func(context.Context, server.Settings) error { return called("CheckDataDir") },
+			AfterEtcd:      func(context.Context, server.Database) error { return called("AfterEtcd") },
 			AroundOwnCA: func(_ context.Context, _ server.Database, open func() (keyring.Ring, error)) error {
 				_, err := open()
 				return errors.Join(err, called("AroundOwnCA"))
@@ -69,7 +71,7 @@ func TestFeaturePhases(t *testing.T) {
 	}
 	start(t, standaloneSettings(t), record("a"), record("b"))
 	var want []string
-	for _, phase := range []string{"BeforeEtcd", "AfterEtcd", "AroundOwnCA", "New", "BeforeServing"} {
+	for _, phase := range []string{"Configure", "PrepareDataDir", "CheckDataDir", "AfterEtcd", "AroundOwnCA", "New", "BeforeServing"} {
 		want = append(want, "a "+phase, "b "+phase)
 	}
 	if diff := cmp.Diff(want, calls); diff != "" {

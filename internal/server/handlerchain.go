@@ -20,11 +20,11 @@ import (
 // request passes through them from bottom to top. A program that embeds the server can wrap the result, as "pinnace envtest" does.
 // The filters that need the matched route run after all of these, and are listed in internal/apiserver/endpoints/installer.go.
 func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserver.Config) http.Handler {
-	proxied := c.Aggregated != nil // clients reach the server through kube-aggregator
+	proxied := c.Settings.Aggregated != nil // clients reach the server through kube-aggregator
 	discovery := endpoints.DiscoveryConfig{Scheme: c.Scheme, Served: c.Served, Delegated: &c.Delegated, Proxied: proxied}
 
 	// The following filters run after authorization, so they see only authorized requests.
-	handler = c.features.filter(func(p Parts) Filter { return p.BeforeHandler }, handler, config)
+	handler = c.features.filter(func(p Parts) []Filter { return p.BeforeHandler }, handler, config)
 	streams := endpoints.Streams(c.Served)
 	handler = filters.ExceptStreamedWrites(handler, c.writes.Track, streams)
 	handler = endpoints.WithDiscovery(handler, discovery, config.AggregatedDiscoveryGroupManager)
@@ -37,8 +37,8 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	handler = filters.WithLabelSelectorRejection(handler, config.Serializer)
 	limitMemory := func(next http.Handler) http.Handler { return c.capacity.Filter(next, config.Serializer) }
 	handler = filters.ExceptStreamedWrites(handler, limitMemory, config.LongRunningFunc)
-	handler = c.features.filter(func(p Parts) Filter { return p.AfterAuthorization }, handler, config)
-	if c.AllowPrivileged {
+	handler = c.features.filter(func(p Parts) []Filter { return p.AfterAuthorization }, handler, config)
+	if c.Settings.AllowPrivileged {
 		handler = privileged.AllowAll(handler)
 	}
 	if c.Rollback != nil {
@@ -63,7 +63,7 @@ func (c *Config) buildHandlerChain(handler http.Handler, config *genericapiserve
 	} else {
 		handler = c.authenticator.EndWithdrawnWatches(handler, config.LongRunningFunc)
 	}
-	handler = c.features.filter(func(p Parts) Filter { return p.BeforeAuthentication }, handler, config)
+	handler = c.features.filter(func(p Parts) []Filter { return p.BeforeAuthentication }, handler, config)
 	handler = filters.WithConnectionDrain(handler, config.ShutdownInitiatedNotify())
 	handler = filters.WithLabelSelectorTruncation(handler)
 	return handler

@@ -47,7 +47,7 @@ func (c *Config) leftoverGuardFor(group scheme.Served) (leftoverGuard, error) {
 		ClockOffset: m.clusterClock.Offset,
 	}}
 	if c.Backend != nil {
-		guard.Record = leftovers.NewClusterRecord(c.Backend.KV(), c.Backend.HealthChecks(), c.EtcdPrefix(), group.As.Group)
+		guard.Record = leftovers.NewClusterRecord(c.Backend.KV(), c.Backend.HealthChecks(), c.Settings.EtcdPrefix(), group.As.Group)
 	}
 	return leftoverGuard{guard: guard, plurals: plurals}, nil
 }

@@ -19,16 +19,16 @@ import (
 // storesNothing reports whether the selected groups need neither etcd nor a data directory. Standalone mode always stores its
 // Namespaces and RBAC objects.
 func (c *Config) storesNothing() bool {
-	return c.Aggregated != nil && !slices.ContainsFunc(c.Groups, Stores)
+	return c.Settings.Aggregated != nil && !slices.ContainsFunc(c.Groups, Stores)
 }
 
 // skipEtcd leaves c.Backend nil.
 func (c *Config) skipEtcd(ctx context.Context) {
 	c.capacity = capacity.New(capacity.Config{}) // still limits the memory of requests
-	if !c.Embedded() {
+	if !c.Settings.Embedded() {
 		LogIgnoredFlag(ctx, "--etcd-servers")
 	}
-	if c.Etcd.EncryptionProviderConfigFilepath != "" {
+	if c.Settings.Etcd.EncryptionProviderConfigFilepath != "" {
 		LogIgnoredFlag(ctx, "--encryption-provider-config")
 	}
 }

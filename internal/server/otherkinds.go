@@ -90,21 +90,21 @@ func (f ForeignKinds) CompiledGroups(served []scheme.Served) []scheme.Served {
 }
 
 func (c *Config) installForeignKinds(server *genericapiserver.GenericAPIServer, own []endpoints.API) ([]*genericapi.APIGroupVersion, error) {
-	if c.foreign().Install == nil {
+	if c.single.foreign().Install == nil {
 		return nil, nil
 	}
 	// Shared watches and the limit on patches know only the types of c.Scheme.
 	cached := storage.WithShardSelectorErrors(c.capacity.Decorate(c.Backend.Decorator()))
 	uncached := storage.WithShardSelectorErrors(c.capacity.Decorate(c.Backend.Uncached()))
-	return c.foreign().Install(server, c.storage.Foreign(c.Generic, cached, uncached), own)
+	return c.single.foreign().Install(server, c.storage.Foreign(c.Generic, cached, uncached), own)
 }
 
 // newDelegatingServer creates the generic server, with the delegate for custom resources if there is one.
 func (c *Config) newDelegatingServer(config genericapiserver.CompletedConfig, notFound http.Handler) (*genericapiserver.GenericAPIServer, error) {
-	if c.customResources == nil {
+	if c.single.customResources == nil {
 		return config.New("pinnace", genericapiserver.NewEmptyDelegateWithCustomHandler(notFound))
 	}
-	delegate, err := c.customResources.NewDelegate(DelegateConfig{Storage: c.storage, Foreign: c.foreign(), NotFound: notFound})
+	delegate, err := c.single.customResources.NewDelegate(DelegateConfig{Storage: c.storage, Foreign: c.single.foreign(), NotFound: notFound})
 	if err != nil {
 		return nil, err
 	}
@@ -122,10 +122,10 @@ func (c *Config) newDelegatingServer(config genericapiserver.CompletedConfig, no
 // newCustomKinds returns the controllers' view of custom resources. They need it even if custom resources are turned off,
 // because an earlier run may have stored some.
 func (c *Config) newCustomKinds() *customkinds.Catalog {
-	compiled := c.foreign().CompiledGroups(c.Served)
+	compiled := c.single.foreign().CompiledGroups(c.Served)
 	catalog := &customkinds.Catalog{
 		KV:           c.Backend.KV(),
-		Prefix:       c.EtcdPrefix(),
+		Prefix:       c.Settings.EtcdPrefix(),
 		Transformers: func() value.ResourceTransformers { return c.Generic.ResourceTransformers }, // set later, with the storage
 		Compiled: func(group string) bool {
 			// Like a compiled group, that of an extension API server is found through discovery.
@@ -133,11 +133,11 @@ func (c *Config) newCustomKinds() *customkinds.Catalog {
 				slices.ContainsFunc(compiled, func(served scheme.Served) bool { return served.As.Group == group })
 		},
 	}
-	if c.foreign().HasAggregator {
+	if c.single.foreign().HasAggregator {
 		catalog.Extensions = c.Delegated.Proxied
 	}
-	if c.customResources != nil {
-		catalog.Definitions = c.customResources.Definitions
+	if c.single.customResources != nil {
+		catalog.Definitions = c.single.customResources.Definitions
 	}
 	return catalog
 }

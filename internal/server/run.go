@@ -27,6 +27,9 @@ type lifecycle struct {
 	postStartHooks      []PostStartHook
 	preShutdownHooks    []preShutdownHook
 	tasks, servingTasks []Task
+	// closeIdle closes the loopback connections that a burst of requests has dialed but never used. They would delay shutdown by
+	// five seconds.
+	closeIdle func()
 }
 
 type preShutdownHook struct {

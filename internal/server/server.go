@@ -52,11 +52,11 @@ func New(ctx context.Context, completed CompletedConfig) (*Server, error) {
 // newGenericServer also sets the response to requests that match no route.
 func (c *Config) newGenericServer(config genericapiserver.CompletedConfig) (*genericapiserver.GenericAPIServer, error) {
 	notFound := notfoundhandler.New(c.Generic.Serializer, genericapifilters.NoMuxAndDiscoveryIncompleteKey)
-	if c.Standalone == nil || c.Standalone.Unserved == nil {
+	if c.Settings.Standalone == nil || c.Settings.Standalone.Unserved == nil {
 		return c.newDelegatingServer(config, notFound)
 	}
-	missing := *c.Standalone.Unserved
-	missing.Serializer, missing.Served, missing.CustomResources = c.Generic.Serializer, c.Served, c.customResources != nil
+	missing := *c.Settings.Standalone.Unserved
+	missing.Serializer, missing.Served, missing.CustomResources = c.Generic.Serializer, c.Served, c.single.customResources != nil
 	responder := unserved.New(missing)
 	server, err := c.newDelegatingServer(config, responder.WrapNotFound(notFound))
 	if err != nil {

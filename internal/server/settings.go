@@ -35,9 +35,10 @@ type Settings struct {
 	Definitions common.GetOpenAPIDefinitions
 
 	// DataDir holds embedded etcd, and the certificates of standalone mode.
-	DataDir      string
-	QuotaBytes   int64
-	EmbeddedEtcd testsettings.Etcd
+	DataDir    string
+	QuotaBytes int64
+	// TestEtcd is the zero value in production.
+	TestEtcd testsettings.Etcd
 	// StatePrefix starts the keys in external etcd that belong to this installation, but are no API objects.
 	StatePrefix string
 
@@ -82,6 +83,8 @@ type Standalone struct {
 	BootstrapTokens bool
 	// RunsController reports whether the named controller is enabled.
 	RunsController func(name string) bool
+	// RefuseClusterEtcd keeps those controllers away from the objects of a cluster that uses the same etcd and prefix.
+	RefuseClusterEtcd bool
 	// Unserved, if set, explains to clients why the server lacks a kind of kube-apiserver. The server adds its groups.
 	Unserved *unserved.Config
 }

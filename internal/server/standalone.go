@@ -34,7 +34,7 @@ import (
 type standaloneMode struct{ *Config }
 
 func (m standaloneMode) selectGroups(context.Context) error {
-	for _, group := range m.Available {
+	for _, group := range m.Settings.Available {
 		m.serve(group, group.GroupVersion())
 	}
 	return nil
@@ -42,15 +42,15 @@ func (m standaloneMode) selectGroups(context.Context) error {
 
 // prepareCertificates loads or generates the CA and its certificates in the data directory.
 func (m standaloneMode) prepareCertificates(ctx context.Context, features []Feature) (genericoptions.GeneratableKeyCert, error) {
-	servingCert := m.SecureServing.ServerCert
+	servingCert := m.Settings.SecureServing.ServerCert
 	config := localca.Config{
-		Dir:             filepath.Join(m.DataDir, datadir.PKIDir),
-		BindAddress:     m.SecureServing.BindAddress,
-		ServingNames:    m.ServingNames,
+		Dir:             filepath.Join(m.Settings.DataDir, datadir.PKIDir),
+		BindAddress:     m.Settings.SecureServing.BindAddress,
+		ServingNames:    m.Settings.ServingNames,
 		ServingCertFile: servingCert.CertKey.CertFile,
 	}
-	if !m.Embedded() {
-		config.Etcd, config.EtcdPrefix = m.Backend.KV(), m.EtcdPrefix()
+	if !m.Settings.Embedded() {
+		config.Etcd, config.EtcdPrefix = m.Backend.KV(), m.Settings.EtcdPrefix()
 	}
 	if err := m.openOwnCA(ctx, config, features); err != nil {
 		return servingCert, err
@@ -88,13 +88,13 @@ func (m standaloneMode) connect(ctx context.Context) error {
 		return err
 	}
 	m.ClientCAs = []dynamiccertificates.CAContentProvider{own}
-	if m.ExtraCA, err = configfiles.ClientCA(ctx, m.Standalone.ClientCert); err != nil {
+	if m.ExtraCA, err = configfiles.ClientCA(ctx, m.Settings.Standalone.ClientCert); err != nil {
 		return fmt.Errorf("--client-ca-file: %w", err)
 	} else if m.ExtraCA != nil {
 		m.ClientCAs = append(m.ClientCAs, m.ExtraCA)
 	}
 	handshakeCAs := slices.Clone(m.ClientCAs)
-	frontProxy, err := configfiles.RequestHeader(ctx, m.Standalone.RequestHeader)
+	frontProxy, err := configfiles.RequestHeader(ctx, m.Settings.Standalone.RequestHeader)
 	if err != nil {
 		return fmt.Errorf("--requestheader-client-ca-file: %w", err)
 	} else if frontProxy != nil {
@@ -117,17 +117,13 @@ func (m standaloneMode) trustedCAs() []*x509.Certificate {
 }
 
 func (m standaloneMode) configure(ctx context.Context) error {
-	m.Generic.AddReadyzChecks(m.OwnCA.Monitor(m.Generic.SecureServing.Cert, m.Clock.Now))
-	closeIdle, err := m.idleConnectionCloser()
-	if err != nil {
-		return err
-	}
+	m.Generic.AddReadyzChecks(m.OwnCA.Monitor(m.Generic.SecureServing.Cert, m.Settings.Clock.Now))
 	m.preShutdownHooks = append(m.preShutdownHooks, preShutdownHook{"close-idle-connections", func() error {
-		closeIdle()
+		m.closeIdle()
 		return nil
 	}})
 
-	m.failFast = !m.Embedded()
+	m.failFast = !m.Settings.Embedded()
 	m.applyFlowControl()
 	if err := m.applyAuthentication(ctx); err != nil {
 		return fmt.Errorf("configuring authentication: %w", err)
@@ -135,7 +131,7 @@ func (m standaloneMode) configure(ctx context.Context) error {
 	if err := m.applyAuthorization(); err != nil {
 		return fmt.Errorf("--authorization-config: %w", err)
 	}
-	if err := m.addBootstrapHooks(closeIdle); err != nil {
+	if err := m.addBootstrapHooks(); err != nil {
 		return err
 	}
 	return m.addControllers()
@@ -143,7 +139,7 @@ func (m standaloneMode) configure(ctx context.Context) error {
 
 // applyFlowControl enables API Priority and Fairness with the built-in configuration.
 func (m standaloneMode) applyFlowControl() {
-	if !m.FeatureOptions.EnablePriorityAndFairness {
+	if !m.Settings.FeatureOptions.EnablePriorityAndFairness {
 		return
 	}
 	var config flowcontrol.Config
@@ -158,14 +154,14 @@ func (m standaloneMode) applyFlowControl() {
 
 // applyAuthentication accepts client certificates, and the tokens that the settings enable.
 func (m standaloneMode) applyAuthentication(ctx context.Context) (err error) {
-	config := m.Standalone.Authentication
+	config := m.Settings.Standalone.Authentication
 	config.ClientCAs, config.FrontProxy = m.ClientCAs, m.Generic.Authentication.RequestHeaderConfig
-	config.ServiceAccountTokens, config.ServerID = m.foreign().Tokens, m.Generic.APIServerID
+	config.ServiceAccountTokens, config.ServerID = m.single.foreign().Tokens, m.Generic.APIServerID
 	if len(config.Audiences) == 0 {
-		config.Audiences = m.foreign().Audiences
+		config.Audiences = m.single.foreign().Audiences
 	}
-	if m.Standalone.BootstrapTokens {
-		config.BootstrapTokens = bootstraptoken.NewAuthenticator(m.HostClient.CoreV1(), m.tokens().Check)
+	if m.Settings.Standalone.BootstrapTokens {
+		config.BootstrapTokens = bootstraptoken.NewAuthenticator(m.HostClient.CoreV1(), m.single.tokens().Check)
 	}
 	if m.authenticator, err = authn.New(ctx, config); err != nil {
 		return err
@@ -177,8 +173,8 @@ func (m standaloneMode) applyAuthentication(ctx context.Context) (err error) {
 
 // applyAuthorization gives system:masters full access. Other users are authorized by RBAC and optional webhooks.
 func (m standaloneMode) applyAuthorization() error {
-	config := m.Standalone.Authorization
-	config.RBAC, config.NewNode, config.ServerID = rbac.New(m.Informers.Rbac().V1()), m.foreign().NewNodeAuthorizer, m.Generic.APIServerID
+	config := m.Settings.Standalone.Authorization
+	config.RBAC, config.NewNode, config.ServerID = rbac.New(m.Informers.Rbac().V1()), m.single.foreign().NewNodeAuthorizer, m.Generic.APIServerID
 	chain, err := authz.New(config)
 	if err != nil {
 		return err
@@ -189,20 +185,20 @@ func (m standaloneMode) applyAuthorization() error {
 }
 
 // addBootstrapHooks adds two startup hooks, which create the bootstrap roles and the system namespaces. Readiness waits for both.
-func (m standaloneMode) addBootstrapHooks(closeIdle func()) error {
+func (m standaloneMode) addBootstrapHooks() error {
 	policy, err := rbac.NewPolicy()
 	if err != nil {
 		return err
 	}
 	// Other servers do not get the bindings for kubelets, because their static tokens or certificates may use the same groups.
-	if m.Standalone.BootstrapTokens {
+	if m.Settings.Standalone.BootstrapTokens {
 		policy.ClusterRoleBindings = append(policy.ClusterRoleBindings, bootstraptoken.NodeBindings()...)
 	}
 	roles := controllers.BootstrapRoles{
 		Policy:             policy,
 		Client:             m.HostClient.RbacV1(),
 		Informers:          m.Informers.Rbac().V1(),
-		WaitForAggregation: m.Standalone.RunsController(roleaggregation.Name),
+		WaitForAggregation: m.Settings.Standalone.RunsController(roleaggregation.Name),
 	}
 	for _, parts := range m.features {
 		if parts.ChangeRoles != nil {
@@ -210,7 +206,7 @@ func (m standaloneMode) addBootstrapHooks(closeIdle func()) error {
 		}
 	}
 	bootstrapRoles := func(ctx genericapiserver.PostStartHookContext) error {
-		defer closeIdle()
+		defer m.closeIdle()
 		roles.Ensure(ctx)
 		return nil
 	}
@@ -224,7 +220,7 @@ func (m standaloneMode) addBootstrapHooks(closeIdle func()) error {
 // leaderElection uses a Lease in this server's kube-system namespace. With embedded etcd there is only one replica, so it returns
 // nil.
 func (m standaloneMode) leaderElection(name string) *controllers.LeaderElectionConfig {
-	if m.Embedded() {
+	if m.Settings.Embedded() {
 		return nil
 	}
 	return &controllers.LeaderElectionConfig{ClientConfig: m.loopbackConfig(), Namespace: metav1.NamespaceSystem, Name: "pinnace-" + name}
@@ -234,30 +230,30 @@ func (m standaloneMode) leaderElection(name string) *controllers.LeaderElectionC
 func (m standaloneMode) addControllers() error {
 	config := controllers.Config{
 		ClientConfig: m.HostConfig, Informers: m.Informers, Enabled: m.runsController,
-		CustomKinds: m.newCustomKinds(), Changes: m.Backend.Changes(), SteadyClock: m.tokens().Clock,
+		CustomKinds: m.newCustomKinds(), Changes: m.Backend.Changes(), SteadyClock: m.single.tokens().Clock,
 	}
 	election := m.leaderElection(signersLease)
 	if election == nil {
-		config.WaitForWrites, config.NamespaceDelay = m.writes.Wait, m.foreign().NamespaceDelay
-	} else if m.signers != nil {
-		election.CAFingerprint, election.StorageChecks = m.OwnCA.Ring().Origin, m.signers.KeyChecks
+		config.WaitForWrites, config.NamespaceDelay = m.writes.Wait, m.single.foreign().NamespaceDelay
+	} else if m.single.signers != nil {
+		election.CAFingerprint, election.StorageChecks = m.OwnCA.Ring().Origin, m.single.signers.KeyChecks
 	}
-	if m.signers != nil {
-		config.CSR, config.LeaderElection = &m.signers.Elected, election
+	if m.single.signers != nil {
+		config.CSR, config.LeaderElection = &m.single.signers.Elected, election
 	}
 	manager, err := controllers.New(config)
 	if err != nil {
 		return fmt.Errorf("configuring controllers: %w", err)
 	}
-	if manager.Empty() {
-		return nil
+	if !manager.Empty() {
+		m.addManager("start-controllers", "release-leader-lease", manager)
 	}
-	return m.addManager("start-controllers", "release-leader-lease", manager)
+	return nil
 }
 
 func (m standaloneMode) runsController(name string) bool {
 	if name == bootstraptoken.CleanerName {
-		return m.Standalone.BootstrapTokens
+		return m.Settings.Standalone.BootstrapTokens
 	}
-	return m.Standalone.RunsController(name)
+	return m.Settings.Standalone.RunsController(name)
 }

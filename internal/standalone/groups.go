@@ -49,5 +49,5 @@ func Definitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefiniti
 
 // Provides reports whether the storage function of a group comes from this package or from pkg/registry.
 func Provides(group registry.Group) bool {
-	return slices.ContainsFunc(append(Groups(), WebhookGroup(), coreWithoutServiceAccounts()), group.HasStorageOf)
+	return slices.ContainsFunc(append(Groups(), WebhookGroup(), CoreWithoutServiceAccounts()), group.HasStorageOf)
 }

@@ -25,7 +25,7 @@ const serviceAccounts = "serviceaccounts"
 func WithoutServiceAccounts(groups []registry.Group) []registry.Group {
 	groups = slices.Clone(groups)
 	if at := slices.IndexFunc(groups, isCoreGroup); at >= 0 {
-		groups[at] = coreWithoutServiceAccounts()
+		groups[at] = CoreWithoutServiceAccounts()
 	}
 	return groups
 }
@@ -37,7 +37,8 @@ func coreGroup() registry.Group {
 	return groups[slices.IndexFunc(groups, isCoreGroup)]
 }
 
-func coreWithoutServiceAccounts() registry.Group {
+// CoreWithoutServiceAccounts returns the core group that WithoutServiceAccounts puts in.
+func CoreWithoutServiceAccounts() registry.Group {
 	core := coreGroup()
 	core.Resources = slices.DeleteFunc(core.Resources, func(r resource.Resource) bool { return r.Plural == serviceAccounts })
 	core.Storage = storageWithoutServiceAccounts

@@ -59,9 +59,6 @@ func NewConfig(ctx context.Context, o options.CompletedOptions) (*Config, error)
 }
 
 func newCore(ctx context.Context, o options.CompletedOptions, now clock.PassiveClock) (*core.Config, error) {
-	if err := checkNotTestCluster(o); err != nil {
-		return nil, err
-	}
 	settings, err := newSettings(ctx, o, now)
 	if err != nil {
 		return nil, err

@@ -19,16 +19,14 @@ import (
 
 // listFeatures lists everything that plugs into the core server. A feature adds nothing to a server whose options leave it idle.
 func listFeatures(o options.CompletedOptions) ([]core.Feature, error) {
-	ca, err := privateCAConfig(o)
+	kinds := o.TestKinds()
+	ca, err := privateCAConfig(o, kinds)
 	return []core.Feature{
-		// These two come first, because they decide whether the others may touch the data.
-		refuseClusterEtcd(o),
 		backup.Feature(backupConfig(o)),
-
 		privateca.Feature(ca),
-		testkinds.Feature(testkinds.Config{Kinds: o.TestKinds(), Settings: o.Test, HostWebhooks: o.HostWebhooks(), OIDCIssuer: o.OIDC.IssuerURL}),
+		testkinds.Feature(testkinds.Config{Kinds: kinds, Settings: o.Test, HostWebhooks: o.HostWebhooks(), OIDCIssuer: o.OIDC.IssuerURL}),
 		customResources(o),
-		publishRootsForPods(),
+		serveToPods(o),
 		extension(o),
 		projection.Feature(projection.Config{
 			Namespaces: o.DaemonSetNamespaces, RecommendedLabels: o.DaemonSetRecommendedLabels, Exempt: o.DaemonSetExemptWebhooks,
@@ -45,7 +43,7 @@ func backupConfig(o options.CompletedOptions) backup.Config {
 	return config
 }
 
-func privateCAConfig(o options.CompletedOptions) (_ privateca.Config, err error) {
+func privateCAConfig(o options.CompletedOptions, kinds testkinds.Options) (_ privateca.Config, err error) {
 	flags := o.Certificates
 	config := privateca.Config{
 		SignersFile: o.SignersConfigFile, SignersFileSet: flags.SignersConfigSet, KeyProgramDir: flags.KeyProgramDir,
@@ -53,7 +51,7 @@ func privateCAConfig(o options.CompletedOptions) (_ privateca.Config, err error)
 		CRLAddress: flags.CRLAddress, CRLLifetime: cmp.Or(flags.CRLLifetime, 24*time.Hour),
 		ACMEServingSigner: flags.ACME.ServingSigner, IgnoreLosses: o.Test.IgnoreLosses,
 	}
-	if kinds := o.TestKinds(); kinds != nil {
+	if kinds != nil {
 		config.ApproveNodes = true
 		if kinds.Aggregated() != nil { // the file is for the aggregated server
 			config.SignersFile, config.OnlyKubernetesSigners = "", true

@@ -6,6 +6,7 @@ package server
 import (
 	"context"
 	"crypto/x509"
+	"slices"
 	"time"
 
 	authenticationv1client "k8s.io/client-go/kubernetes/typed/authentication/v1"
@@ -38,21 +39,30 @@ func newPodLogins(ctx context.Context, o options.PodLogins) (*authn.PodLogins, e
 	return &authn.PodLogins{FirstReviews: first, LaterReviews: later, Audience: o.Host()}, nil
 }
 
-// publishRootsForPods lets the pods that can log in verify the server.
-func publishRootsForPods() core.Feature {
-	return core.Feature{New: func(_ context.Context, c *core.Core) (core.Parts, error) {
-		providedCertificate := c.SecureServing.ServerCert.CertKey.CertFile != "" // the server's CA does not verify it
-		if c.Standalone == nil || c.Standalone.Authentication.PodLogins == nil || providedCertificate {
-			return core.Parts{}, nil
+// serveToPods lets the pods that can log in verify the server.
+func serveToPods(o options.CompletedOptions) core.Feature {
+	if o.Cluster != nil || o.PodLogins.Service == "" {
+		return core.Feature{}
+	}
+	return core.Feature{New: publishRoots, Configure: func(s *core.Settings) error {
+		if host := o.PodLogins.Host(); !slices.Contains(s.ServingNames, host) {
+			s.ServingNames = slices.Concat(s.ServingNames, []string{host})
 		}
-		pods := c.Standalone.Authentication.PodLogins
-		roots := hostbundle.ServingRoots{Host: pods.LaterReviews.RESTClient(), Name: pods.Audience, Roots: func() []*x509.Certificate {
-			// A replica that may have missed the removal of a key must not publish that key again.
-			if time.Since(c.OwnCA.KeysConfirmedAt()) > keyring.MaxStaleness {
-				return nil
-			}
-			return c.OwnCA.Ring().Roots()
-		}}
-		return core.Parts{Tasks: []core.Task{roots.Run}}, nil
+		return nil
 	}}
+}
+
+func publishRoots(_ context.Context, c *core.Core) (core.Parts, error) {
+	if c.Settings.SecureServing.ServerCert.CertKey.CertFile != "" {
+		return core.Parts{}, nil // the server's CA does not verify a provided certificate
+	}
+	pods := c.Settings.Standalone.Authentication.PodLogins
+	roots := hostbundle.ServingRoots{Host: pods.LaterReviews.RESTClient(), Name: pods.Audience, Roots: func() []*x509.Certificate {
+		// A replica that may have missed the removal of a key must not publish that key again.
+		if time.Since(c.OwnCA.KeysConfirmedAt()) > keyring.MaxStaleness {
+			return nil
+		}
+		return c.OwnCA.Ring().Roots()
+	}}
+	return core.Parts{Tasks: []core.Task{roots.Run}}, nil
 }

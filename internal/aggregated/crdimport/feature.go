@@ -16,12 +16,20 @@ import (
 
 // Feature makes an aggregated server copy the custom resources of the named groups from its host, before it serves them.
 func Feature(groups []string) server.Feature {
-	return server.Feature{New: func(_ context.Context, core *server.Core) (server.Parts, error) {
-		if core.Aggregated == nil || len(groups) == 0 {
-			return server.Parts{}, nil
-		}
-		return newParts(core, groups)
-	}}
+	return server.Feature{
+		Configure: func(s *server.Settings) error {
+			for i, group := range s.Available {
+				s.Available[i].ReplacesCRDs = slices.Contains(groups, group.Name)
+			}
+			return nil
+		},
+		New: func(_ context.Context, core *server.Core) (server.Parts, error) {
+			if core.Settings.Aggregated == nil || len(groups) == 0 {
+				return server.Parts{}, nil
+			}
+			return newParts(core, groups)
+		},
+	}
 }
 
 func newParts(core *server.Core, groups []string) (server.Parts, error) {
@@ -36,7 +44,7 @@ func newParts(core *server.Core, groups []string) (server.Parts, error) {
 	for _, group := range core.Groups {
 		if slices.Contains(groups, group.Name) {
 			importer := &Importer{
-				Group: group.Group, Scheme: core.Scheme, Host: host, Uncached: core.Backend.Uncached(), KV: core.Backend.KV(), EtcdPrefix: core.EtcdPrefix(),
+				Group: group.Group, Scheme: core.Scheme, Host: host, Uncached: core.Backend.Uncached(), KV: core.Backend.KV(), EtcdPrefix: core.Settings.EtcdPrefix(),
 			}
 			importers, decorators[group.Name] = append(importers, importer), importer.Decorate
 		}

@@ -54,9 +54,9 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 	watcher := &storageWatcher{resource: p.sources.resource.GroupResource()}
 	var plugins authoradmission.Plugins
 	parts := server.Parts{
-		BeforeHandler: func(next http.Handler, config *genericapiserver.Config) http.Handler {
+		BeforeHandler: []server.Filter{func(next http.Handler, config *genericapiserver.Config) http.Handler {
 			return p.deferUnsignedWrites(p.withHostDecision(next, config), config)
-		},
+		}},
 		ConfigurePlugins: func(config *server.PluginConfig) { config.Initializers = append(config.Initializers, &plugins) },
 		BeforePlugins:    permissionCheck{p},
 		AfterPlugins: func(named server.Plugins) (admission.Interface, error) {
@@ -65,7 +65,7 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 		},
 		NearRegistry: func(d generic.StorageDecorator) generic.StorageDecorator { return p.withSigning(watcher.decorate(d)) },
 		ExtendEndpoints: func(_ string, endpoints map[string]rest.Storage, _ *genericapiserver.Config) error {
-			sourcetable.Extend(endpoints, core.Clock)
+			sourcetable.Extend(endpoints, core.Settings.Clock)
 			return nil
 		},
 		Tasks: []server.Task{func(ctx context.Context) { p.monitor(ctx, watcher) }},
@@ -74,7 +74,7 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 	if len(c.Namespaces) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 		defer cancel()
-		if p.key, err = loadKey(ctx, p.host.CoreV1(), core.Aggregated.Namespace); err != nil {
+		if p.key, err = loadKey(ctx, p.host.CoreV1(), core.Settings.Aggregated.Namespace); err != nil {
 			return server.Parts{}, fmt.Errorf("--daemonset-namespaces: %w", err)
 		}
 		parts.Controllers = []server.Controller{{Name: daemonSets, Lead: p.Run}}

@@ -16,6 +16,7 @@
 package projection
 
 import (
+	"context"
 	"net/http"
 	"time"
 
@@ -79,7 +80,10 @@ type Projector struct {
 }
 
 func newProjector(c Config, core *server.Core, served schema.GroupVersion) (_ *Projector, err error) {
-	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels, authorizer: core.Generic.Authorization.Authorizer}
+	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels}
+	p.authorizer = authorizer.AuthorizerFunc(func(ctx context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
+		return core.Generic.Authorization.Authorizer.Authorize(ctx, a)
+	})
 	if p.sources, err = newSourceClient(core.ClientConfig(), served); err != nil {
 		return nil, err
 	}

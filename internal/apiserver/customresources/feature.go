@@ -23,9 +23,13 @@ import (
 	pinnaceadmission "github.com/pinnace-io/pinnace/pkg/admission"
 )
 
-// Feature makes a standalone server serve CRDs and their custom resources, and call admission webhooks. The server must also
-// have the group of webhook configurations.
-func Feature() server.Feature { return server.Feature{New: newParts} }
+// Feature makes a standalone server serve CRDs and their custom resources, and call admission webhooks.
+func Feature() server.Feature { return server.Feature{Configure: addWebhookGroup, New: newParts} }
+
+func addWebhookGroup(s *server.Settings) error {
+	s.Available = append(s.Available, server.Group{Group: standalone.WebhookGroup(), Builtin: true})
+	return nil
+}
 
 // Disabled is for a standalone server without Feature. Unless the user has chosen that, the server refuses a database that has
 // CRDs or webhooks, because a forgotten flag would hide the objects and bypass the webhooks.
@@ -100,11 +104,11 @@ func orDNS(resolver webhook.ServiceResolver) webhook.ServiceResolver {
 }
 
 func checkNoneStored(ctx context.Context, db server.Database) error {
-	ctx, cancel := context.WithTimeout(ctx, db.ServerRun.RequestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, db.Settings.ServerRun.RequestTimeout)
 	defer cancel()
-	catalog := customkinds.Catalog{KV: db.Backend.KV(), Prefix: db.EtcdPrefix()}
+	catalog := customkinds.Catalog{KV: db.Backend.KV(), Prefix: db.Settings.EtcdPrefix()}
 	for _, resource := range customkinds.OptionalResources() {
-		if slices.ContainsFunc(db.Available, func(group server.Group) bool { return group.Name == resource.Group }) {
+		if slices.ContainsFunc(db.Settings.Available, func(group server.Group) bool { return group.Name == resource.Group }) {
 			continue // a custom server has compiled it in
 		}
 		count, err := catalog.Count(ctx, resource, "")

@@ -111,7 +111,7 @@ func (o *Options) New(server testkinds.Server) (testkinds.Parts, error) {
 	if o.proxyClient.CertFile != "" {
 		k.aggregator = &aggregator{own: k.OwnResources}
 		parts.HasAggregator = true
-		parts.Filter = func(next http.Handler, _ *genericapiserver.Config) http.Handler { return k.aggregator.filter(next) }
+		parts.Filters = append(parts.Filters, func(next http.Handler, _ *genericapiserver.Config) http.Handler { return k.aggregator.filter(next) })
 	}
 	if parts.Tokens, err = k.setUpTokens(); err != nil {
 		return parts, err

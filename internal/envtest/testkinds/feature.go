@@ -5,10 +5,14 @@ package testkinds
 
 import (
 	"context"
+	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apiserver/pkg/admission"
 	genericapi "k8s.io/apiserver/pkg/endpoints"
@@ -21,7 +25,9 @@ import (
 	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/controllers/namespace"
 	"github.com/pinnace-io/pinnace/internal/envtest/testsettings"
+	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/server"
+	"github.com/pinnace-io/pinnace/internal/standalone"
 )
 
 // Config holds what a test server adds to a server. A production server has the zero value.
@@ -36,7 +42,36 @@ type Config struct {
 }
 
 // Feature makes a server resemble kube-apiserver, as far as the configuration asks.
-func Feature(c Config) server.Feature { return server.Feature{New: c.newParts} }
+func Feature(c Config) server.Feature { return server.Feature{Configure: c.configure, New: c.newParts} }
+
+func (c Config) configure(s *server.Settings) error {
+	s.TestEtcd = c.Settings.Etcd
+	if c.Kinds == nil {
+		return checkNotTestCluster(s)
+	}
+	s.DisconnectAtShutdown = true // an idle HTTP/2 connection would delay the end of each test by a second
+	// The server has the Service "kubernetes" itself, and lacks no kind.
+	s.Standalone.RefuseClusterEtcd, s.Standalone.Unserved = false, nil
+	for i, group := range s.Available {
+		if group.Name == corev1.GroupName { // the kinds have ServiceAccounts, with tokens
+			s.Available[i].Group = standalone.CoreWithoutServiceAccounts()
+		}
+	}
+	return nil
+}
+
+// checkNotTestCluster refuses the data directory of a test cluster, whose kinds this server lacks.
+func checkNotTestCluster(s *server.Settings) error {
+	stores := func(group server.Group) bool { return server.Stores(group.Group) }
+	if s.Aggregated != nil && (!s.Embedded() || !slices.ContainsFunc(s.Available, stores)) {
+		return nil // the server uses no data directory
+	}
+	marker := filepath.Join(s.DataDir, datadir.TestClusterMarker)
+	if info, err := os.Stat(marker); err == nil && info.Mode().IsRegular() {
+		return fmt.Errorf("%s belongs to a test cluster; use another --data-dir, or remove %s", s.DataDir, marker)
+	}
+	return nil
+}
 
 func (c Config) newParts(_ context.Context, core *server.Core) (server.Parts, error) {
 	isCluster := c.Kinds != nil && c.Kinds.ClusterControllers() != nil
@@ -54,7 +89,7 @@ func (c Config) newParts(_ context.Context, core *server.Core) (server.Parts, er
 	aggregated := c.Kinds.Aggregated()
 	return server.Parts{
 		ForeignKinds:       &kinds.ForeignKinds,
-		AfterAuthorization: kinds.Filter,
+		AfterAuthorization: kinds.Filters,
 		ChangeRoles: func(roles *controllers.BootstrapRoles) {
 			// A cluster has none of Pinnace's roles, and Helm would refuse to install the chart that creates them.
 			c.removeOwnRoles(roles.Policy, isCluster || aggregated != nil)
@@ -88,9 +123,9 @@ func (c Config) partsWithoutKinds() server.Parts {
 
 func (c Config) describe(core *server.Core) Server {
 	described := Server{
-		Generic: core.Generic, ClientConfig: core.ClientConfig(), Informers: core.Informers, DataDir: core.DataDir, ClientCAs: core.ClientCAs,
-		Audiences: core.Standalone.Authentication.Audiences, OIDCIssuer: c.OIDCIssuer,
-		DeletesNamespaces: core.Standalone.RunsController(namespace.Name), RunsController: core.Standalone.RunsController,
+		Generic: core.Generic, ClientConfig: core.ClientConfig(), Informers: core.Informers, DataDir: core.Settings.DataDir, ClientCAs: core.ClientCAs,
+		Audiences: core.Settings.Standalone.Authentication.Audiences, OIDCIssuer: c.OIDCIssuer,
+		DeletesNamespaces: core.Settings.Standalone.RunsController(namespace.Name), RunsController: core.Settings.Standalone.RunsController,
 		Discovery: core.Delegated.Record(core.Generic.AggregatedDiscoveryGroupManager),
 	}
 	for _, group := range core.Served {

@@ -102,8 +102,8 @@ type Parts struct {
 	// Roles and Bindings replace the bootstrap objects with the same names.
 	Roles    []rbacv1.ClusterRole
 	Bindings []rbacv1.ClusterRoleBinding
-	// Filter, if set, gets the authorized requests.
-	Filter server.Filter
+	// Filters get the authorized requests.
+	Filters []server.Filter
 
 	Initializers admission.PluginInitializers
 	// ReplacePlugins exchanges some of Pinnace's admission plugins for those of kube-apiserver.

@@ -31,34 +31,34 @@ func (s *services) newAccessControl(ctx context.Context) (server.Parts, error) {
 	enforcer.KeysConfirmedAt, enforcer.FindRecord, enforcer.IsOwn = core.OwnCA.KeysConfirmedAt, s.index.SeriesRecord, s.isOwn
 	enrollment := grants.New(grants.Config{
 		Group: s.groups.pki.Group, CSRGroup: s.groups.csr.Group, Catalog: s.catalog, Records: s.records, Revocations: s.revocations,
-		EndWhen: enforcer.EndWhen, FindSigner: s.findSigner, SingleReplica: core.Embedded(), Clock: core.Clock, SteadyClock: s.steadyClock,
+		EndWhen: enforcer.EndWhen, FindSigner: s.findSigner, SingleReplica: core.Settings.Embedded(), Clock: core.Settings.Clock, SteadyClock: s.steadyClock,
 		State: s.grants.Server, GrantsLogins: s.grantsLogins, RecordsWithName: s.index.WithName, RecordsWithKey: s.index.WithKey,
 	})
 	s.enforcer, s.enrollment = enforcer, enrollment
 
 	var tokens *grantstate.BootstrapTokens
 	parts := server.Parts{
-		BeforeAuthentication: func(next http.Handler, _ *genericapiserver.Config) http.Handler {
+		BeforeAuthentication: []server.Filter{func(next http.Handler, _ *genericapiserver.Config) http.Handler {
 			return s.checker.Handler(enrollment.WithRoots(next))
-		},
+		}},
 		WrapAuthenticator: func(next authenticator.Request) authenticator.Request {
 			return enrollment.Authenticator(enforcer.Authenticator(next))
 		},
 		WrapAuthorizer: func(next authorizer.Authorizer) authorizer.Authorizer { return enrollment.Authorizer(next) },
-		AfterAuthorization: func(handler http.Handler, config *genericapiserver.Config) http.Handler {
+		AfterAuthorization: []server.Filter{func(handler http.Handler, config *genericapiserver.Config) http.Handler {
 			handler = s.grants.Filter(s.hold.WithEndpoint(handler, config.Serializer))
 			if tokens != nil {
 				handler = tokens.Filter(handler, enforcer.EndWhen)
 			}
 			handler = enforcer.Filter(handler, config.Serializer, config.LongRunningFunc)
 			return enrollment.Filter(handler, config.Serializer)
-		},
+		}},
 		BeforePlugins: enrollment.Admission(),
 		// This check fails while the replica may have missed a revocation or the retirement of a CA key.
 		ReadyChecks: []healthz.HealthChecker{enforcer.ReadyCheck()},
 		Tasks:       []server.Task{enrollment.Run, func(ctx context.Context) { core.OwnCA.ReplaceRevokedAdmin(ctx, s.revocations) }},
 	}
-	if core.Standalone.BootstrapTokens {
+	if core.Settings.Standalone.BootstrapTokens {
 		tokens = &grantstate.BootstrapTokens{Server: s.grants.Server, Secrets: core.HostClient.CoreV1().Secrets(metav1.NamespaceSystem)}
 		s.grants.Listers = append(s.grants.Listers, tokens.List)
 		parts.BootstrapTokens = &server.BootstrapTokens{Check: tokens.Check, Clock: s.steadyClock}
@@ -69,7 +69,7 @@ func (s *services) newAccessControl(ctx context.Context) (server.Parts, error) {
 	}
 	logins := s.newLoginGuard()
 	enforcer.CheckRestore = logins.Check
-	if !core.Embedded() {
+	if !core.Settings.Embedded() {
 		parts.ServingTasks = []server.Task{logins.Poll} // another replica can begin or end the hold
 	}
 	return parts, logins.Open(ctx)

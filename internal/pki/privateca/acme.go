@@ -24,16 +24,16 @@ func (s *services) newACME() (*acme.Server, error) {
 	c, core := s.config, s.core
 	config := acme.Config{
 		URL: c.ACMEURL, ServingSigner: c.ACMEServingSigner, Group: s.groups.pki.Group, CSRGroup: s.groups.csr.Group, Catalog: s.catalog,
-		Revocations: s.revocations, FindSigner: s.findSigner, Client: client, Clock: core.Clock, State: s.grants.Server,
+		Revocations: s.revocations, FindSigner: s.findSigner, Client: client, Clock: core.Settings.Clock, State: s.grants.Server,
 		Etcd: s.hold.KV, ListenerKey: s.hold.Prefix + "acme-listener." + s.groups.pki.Group, ListenerChanged: func() { s.updateAuthorities() },
 	}
-	if !core.Embedded() {
+	if !core.Settings.Embedded() {
 		// This is outside the group's keys, so that backups omit it.
-		config.SharedEtcd, config.NoncePrefix = core.Backend.KV, etcdkeys.Prefix(core.EtcdPrefix(), "acme-nonces."+s.groups.pki.Group)
+		config.SharedEtcd, config.NoncePrefix = core.Backend.KV, etcdkeys.Prefix(core.Settings.EtcdPrefix(), "acme-nonces."+s.groups.pki.Group)
 	}
 	server := acme.New(config)
 	s.grants.ReadDisputes = func(ctx context.Context) (grantstate.Disputes, error) {
-		return server.ReadDisputes(ctx, etcdkeys.Prefix(core.EtcdPrefix(), s.groups.pki.Group))
+		return server.ReadDisputes(ctx, etcdkeys.Prefix(core.Settings.EtcdPrefix(), s.groups.pki.Group))
 	}
 	return server, nil
 }

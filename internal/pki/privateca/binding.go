@@ -30,11 +30,11 @@ func (c Config) checkDataDir(ctx context.Context, s server.Settings) error {
 
 // checkOwnCA opens a standalone server's own CA only if its keys belong to the database.
 func (c Config) checkOwnCA(ctx context.Context, db server.Database, open func() (keyring.Ring, error)) error {
-	dir := binding.DataDir(db.DataDir)
+	dir := binding.DataDir(db.Settings.DataDir)
 	err := dir.OpenOwnCA(ctx, c.newBinding(db, dir), open)
-	if errors.Is(err, binding.ErrOtherDatabase) && !db.Embedded() && datadir.HasDatabase(db.DataDir) {
+	if errors.Is(err, binding.ErrOtherDatabase) && !db.Settings.Embedded() && datadir.HasDatabase(db.Settings.DataDir) {
 		return fmt.Errorf("%w, and %s has an embedded one: add %s to move it to this etcd, or remove --etcd-servers",
-			binding.ErrOtherDatabase, db.DataDir, datadir.MoveFlag)
+			binding.ErrOtherDatabase, db.Settings.DataDir, datadir.MoveFlag)
 	}
 	return err
 }
@@ -44,8 +44,8 @@ func (c Config) newBinding(db server.Database, claims binding.ClaimStore) *bindi
 	if c.IgnoreLosses {
 		return nil
 	}
-	database := binding.Database{Hold: c.hold(db), Prefix: db.EtcdPrefix(), Group: pkiv1alpha1.GroupName, Evidence: "namespaces"}
-	cluster := db.Aggregated
+	database := binding.Database{Hold: c.hold(db), Prefix: db.Settings.EtcdPrefix(), Group: pkiv1alpha1.GroupName, Evidence: "namespaces"}
+	cluster := db.Settings.Aggregated
 	if cluster == nil {
 		return &binding.Binding{Database: database, Claims: claims}
 	}

@@ -70,7 +70,7 @@ func (s *services) extendPKI(storage map[string]rest.Storage, config *genericapi
 		}
 		open(core.Backend, options)
 	}
-	tables := &certrecords.Tables{CAs: s.catalog.Certificates, Clock: core.Clock}
+	tables := &certrecords.Tables{CAs: s.catalog.Certificates, Clock: core.Settings.Clock}
 	for _, name := range []string{etcdkeys.Records, etcdkeys.Records + "/status"} {
 		if storage[name] != nil {
 			storage[name] = tables.Endpoint(storage[name])
@@ -89,7 +89,7 @@ func (s *services) extendPKI(storage map[string]rest.Storage, config *genericapi
 			ObjectCreater: core.Scheme, ObjectTyper: core.Scheme, ObjectDefaulter: core.Scheme, ObjectConvertor: core.Scheme.Convertor,
 			EquivalentResourceMapper: config.EquivalentResourceRegistry,
 		}},
-		Signers: s.signers, Authorities: authorities, SingleReplica: core.Embedded(), Recorder: s.recorder(), RecordStore: records,
+		Signers: s.signers, Authorities: authorities, SingleReplica: core.Settings.Embedded(), Recorder: s.recorder(), RecordStore: records,
 	}
 	if config.AuditBackend == nil { // only a request gives a record its own audit event
 		s.csrRecords.direct = &issuances
@@ -104,7 +104,7 @@ func (s *services) extendPKI(storage map[string]rest.Storage, config *genericapi
 	}
 	revocations := revocation.Config{
 		Group: s.groups.pki.Group, CSRGroup: s.groups.csr.Group, Catalog: s.catalog, Records: s.records, Mirror: s.revocations, Index: s.index,
-		ClientCA: core.ExtraCA, Authorizer: config.Authorization.Authorizer, Clock: core.Clock,
+		ClientCA: core.ExtraCA, Authorizer: config.Authorization.Authorizer, Clock: core.Settings.Clock,
 		GrantsLogins: s.grantsLogins, StoppedBy: s.grants.StoppedBy, LastRestore: s.hold.Latest,
 	}
 	if err := extend(storage, "certificateissuances", issuances.Endpoint); err != nil {

@@ -55,10 +55,20 @@ type Config struct {
 
 // Feature returns the private CA. A server without the pki.pinnace.dev group gets only the guards of its own CA.
 func Feature(c Config) server.Feature {
-	return server.Feature{BeforeEtcd: c.checkDataDir, AroundOwnCA: c.checkOwnCA, New: c.newParts}
+	return server.Feature{Configure: describeGroup, CheckDataDir: c.checkDataDir, AroundOwnCA: c.checkOwnCA, New: c.newParts}
 }
 
-func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, error) {
+// describeGroup ties pki.pinnace.dev to the CSRs, and keeps a missing permission from blocking a revocation.
+func describeGroup(s *server.Settings) error {
+	for i, group := range s.Available {
+		if group.Name == pkiv1alpha1.GroupName {
+			s.Available[i].ServedWith, s.Available[i].Essential = &certificatesv1.SchemeGroupVersion, true
+		}
+	}
+	return nil
+}
+
+func (c Config) newParts(ctx context.Context, core *server.Core) (parts server.Parts, err error) {
 	var guards []admission.Interface
 	if core.OwnCA != nil {
 		guards = append(guards, replacement.Guard{Latest: core.OwnCA.Replacement})
@@ -81,18 +91,28 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 	if err != nil {
 		return server.Parts{}, err
 	}
+	listeners, err := s.listen(ctx)
+	defer func() {
+		for _, listener := range listeners {
+			if err != nil {
+				_ = listener.Close() // it has served nothing
+			}
+		}
+	}()
+	if err != nil {
+		return server.Parts{}, err
+	}
 
-	var parts server.Parts
-	if core.Standalone != nil {
+	if core.Settings.Standalone != nil {
 		if parts, err = s.newAccessControl(ctx); err != nil {
 			return server.Parts{}, err
 		}
 	}
-	// This step must follow all others that can change a grant.
+	// The stamp follows the named plugins, because those can change a grant.
 	stamp := grantstate.Admission{Server: s.grants.Server, BootstrapTokens: parts.BootstrapTokens != nil}
 	parts.AfterPlugins = afterPlugins(slices.Insert(guards, 0, admission.Interface(stamp)))
 	parts.NearEtcd = func(d generic.StorageDecorator) generic.StorageDecorator {
-		return rollback.WithMarkers(d, core.Backend.KV(), core.EtcdPrefix())
+		return rollback.WithMarkers(d, core.Backend.KV(), core.Settings.EtcdPrefix())
 	}
 	parts.ExtendEndpoints, parts.BeforeServing = s.extendEndpoints, s.checkChangedCAFiles
 	parts.PostStartHooks = []server.PostStartHook{{Name: "load-certificate-revocations", Run: s.loadRevocations}}
@@ -100,13 +120,9 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 	if c.ACMEURL != nil {
 		parts.Tasks = append(parts.Tasks, s.runACME)
 	}
-	if parts.Signers, err = s.newSigners(ctx); err != nil {
-		return server.Parts{}, err
-	}
-	if err := s.checkTakeover(ctx); err != nil {
-		return server.Parts{}, err
-	}
-	parts.Listeners, err = s.listen(ctx)
+	parts.Listeners = listeners
+	// The leader must not sign with a key whose retirement it may have missed.
+	parts.Signers, err = s.newSigners(ctx, parts.ReadyChecks)
 	return parts, err
 }
 
@@ -130,13 +146,13 @@ func (c Config) servedGroups(core *server.Core) (_ groups, served bool, _ error)
 		return groups{}, false, errors.New("--crl-address: this server does not serve CSRs")
 	case c.ACMEURL != nil:
 		return groups{}, false, errors.New("--acme-url: this server does not serve CSRs")
-	case c.SignersFile != "" && core.Aggregated != nil:
+	case c.SignersFile != "" && core.Settings.Aggregated != nil:
 		return groups{}, false, fmt.Errorf("--signers-config: %w", cmp.Or(noCSRs, noPKI))
 	}
 	return groups{}, false, nil
 }
 
-// listen opens the listeners for CRLs and ACME.
+// listen opens the listeners for CRLs and ACME. After an error, it returns those that it has opened.
 func (s *services) listen(ctx context.Context) (listeners []serving.Listener, _ error) {
 	if address := s.config.CRLAddress; address != "" {
 		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
@@ -148,10 +164,7 @@ func (s *services) listen(ctx context.Context) (listeners []serving.Listener, _ 
 	if s.config.ACMEURL != nil {
 		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", s.config.ACMEAddress)
 		if err != nil {
-			for _, opened := range listeners {
-				_ = opened.Close() // it has served nothing
-			}
-			return nil, fmt.Errorf("--acme-url: %w; to listen elsewhere, set --acme-address", err)
+			return listeners, fmt.Errorf("--acme-url: %w; to listen elsewhere, set --acme-address", err)
 		}
 		listeners = append(listeners, s.acme.Listener(listener))
 	}

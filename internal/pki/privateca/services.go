@@ -64,9 +64,9 @@ type services struct {
 
 func newServices(c Config, core *server.Core, groups groups, state state) (*services, error) {
 	s := &services{config: c, core: core, groups: groups, state: state, catalog: &cacontroller.Catalog{}, updateAuthorities: func() {}}
-	s.revocations = revocation.NewMirror(core.Embedded())
-	s.grants = &grantstate.Inventory{Server: &grantstate.Server{Catalog: s.catalog, Revocations: s.revocations, Hold: s.hold, Clock: core.Clock}}
-	if !core.Embedded() {
+	s.revocations = revocation.NewMirror(core.Settings.Embedded())
+	s.grants = &grantstate.Inventory{Server: &grantstate.Server{Catalog: s.catalog, Revocations: s.revocations, Hold: s.hold, Clock: core.Settings.Clock}}
+	if !core.Settings.Embedded() {
 		s.revocations.BeforeRelist = core.Rollback.BeforeRelist(s.hold.DetectRestore)
 	}
 	client, err := s.client("certificate-records")
@@ -75,15 +75,15 @@ func newServices(c Config, core *server.Core, groups groups, state state) (*serv
 	}
 	s.records = certrecords.Client{API: client.IssuedCertificates()}
 	s.csrRecords = csrRecords{IssuedCertificateInterface: s.records.API, stale: core.Rollback.Stale}
-	s.index = revocation.NewIndex(s.records, core.Embedded())
-	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: core.Clock, Lifetime: c.CRLLifetime}
-	s.checker = &grants.Checker{Catalog: s.catalog, Revocations: s.revocations, CRLLifetime: c.CRLLifetime, Clock: core.Clock}
+	s.index = revocation.NewIndex(s.records, core.Settings.Embedded())
+	s.crls = &revocation.CRLs{Catalog: s.catalog, Mirror: s.revocations, Clock: core.Settings.Clock, Lifetime: c.CRLLifetime}
+	s.checker = &grants.Checker{Catalog: s.catalog, Revocations: s.revocations, CRLLifetime: c.CRLLifetime, Clock: core.Settings.Clock}
 	s.cleaner = certrecords.Cleaner{
 		Records: s.records, Revocations: s.revocations, RevocationsAPI: client.CertificateRevocations(), Scan: s.index.Scan,
 		Retention: c.Retention, ShortenRenewed: c.ShortenRenewed, GracePeriod: s.gracePeriod, Clock: s.steadyClock,
 	}
 	s.intermediates = cacontroller.Intermediates{
-		Group: s.groups.pki.Group, Catalog: s.catalog, Programs: keyprogram.New(c.KeyProgramDir), Clock: core.Clock,
+		Group: s.groups.pki.Group, Catalog: s.catalog, Programs: keyprogram.New(c.KeyProgramDir), Clock: core.Settings.Clock,
 	}
 	s.acme, err = s.newACME()
 	s.grants.Listers = append(s.grants.Listers, s.acme.ListCredentials)

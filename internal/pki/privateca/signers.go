@@ -29,8 +29,13 @@ import (
 )
 
 // newSigners returns the controllers that approve, sign and delete CSRs, or nil if the server runs none.
-func (s *services) newSigners(ctx context.Context) (*server.Signers, error) {
-	if s.core.Aggregated != nil && s.config.SignersFile == "" {
+func (s *services) newSigners(ctx context.Context, keyChecks []healthz.HealthChecker) (*server.Signers, error) {
+	cluster := s.core.Settings.Aggregated
+	if cluster != nil && cluster.GroupSuffix == "" {
+		klog.FromContext(ctx).Error(nil, "A takeover ends with Kubernetes 1.38, which does not start with the takeover flags; "+
+			"move to renamed groups with nativeRequests before you upgrade", "group", certificatesv1.GroupName, "steps", "docs/operations/takeover.md")
+	}
+	if cluster != nil && s.config.SignersFile == "" {
 		return nil, nil
 	}
 	clientCAs, err := s.core.TrustedCAs(ctx)
@@ -38,26 +43,26 @@ func (s *services) newSigners(ctx context.Context) (*server.Signers, error) {
 		return nil, fmt.Errorf("--signers-config: %w", err)
 	}
 	options := signing.Options{ClientCAs: clientCAs, Clock: clock.RealClock{}, Compromised: s.revocations.Compromised}
-	if s.core.Aggregated != nil {
+	if cluster != nil {
 		return s.newAggregatedSigners(ctx, options)
 	}
-	return s.newStandaloneSigners(ctx, options)
+	return s.newStandaloneSigners(ctx, options, keyChecks)
 }
 
-func (s *services) newStandaloneSigners(ctx context.Context, options signing.Options) (*server.Signers, error) {
+func (s *services) newStandaloneSigners(ctx context.Context, options signing.Options, keyChecks []healthz.HealthChecker) (*server.Signers, error) {
 	core := s.core
-	options.Dir = filepath.Join(core.DataDir, datadir.PKIDir, localca.AuthoritiesDir)
+	options.Dir = filepath.Join(core.Settings.DataDir, datadir.PKIDir, localca.AuthoritiesDir)
 	csr, err := pkicontrollers.NewStandalone(ctx, pkicontrollers.StandaloneConfig{
 		ClientConfig:          core.ClientConfig(),
 		Informers:             core.Informers,
-		Enabled:               core.Standalone.RunsController,
+		Enabled:               core.Settings.Standalone.RunsController,
 		Authorizer:            func() authorizer.Authorizer { return core.Generic.Authorization.Authorizer }, // set later, and callers may replace it
-		Replicated:            !core.Embedded(),
+		Replicated:            !core.Settings.Embedded(),
 		SignersFile:           s.config.SignersFile,
 		ApproveNodes:          s.config.ApproveNodes,
 		OnlyKubernetesSigners: s.config.OnlyKubernetesSigners,
 		CAs:                   core.OwnCA.Authorities(),
-		Binding:               s.config.newBinding(core.Database, binding.DataDir(core.DataDir)),
+		Binding:               s.config.newBinding(core.Database, binding.DataDir(core.Settings.DataDir)),
 		Signing:               options,
 		Authorities:           s.authoritiesConfig(),
 	})
@@ -66,20 +71,18 @@ func (s *services) newStandaloneSigners(ctx context.Context, options signing.Opt
 	} else if csr == nil {
 		return nil, nil
 	}
-	if core.Standalone.RunsController(signer.Name) {
-		datadir.WarnIfCAsUnused(klog.FromContext(ctx), core.DataDir, s.hasCA)
+	if core.Settings.Standalone.RunsController(signer.Name) {
+		datadir.WarnIfCAsUnused(klog.FromContext(ctx), core.Settings.DataDir, s.hasCA)
 	}
-	// The leader must not sign with a key whose retirement it may have missed.
-	checks := []healthz.HealthChecker{s.enforcer.ReadyCheck()}
-	return &server.Signers{Elected: controllers.Elected{Lead: csr.Lead, Run: csr.Run}, KeyChecks: checks}, nil
+	return &server.Signers{Elected: controllers.Elected{Lead: csr.Lead, Run: csr.Run}, KeyChecks: keyChecks}, nil
 }
 
 func (s *services) newAggregatedSigners(ctx context.Context, options signing.Options) (*server.Signers, error) {
 	core := s.core
 	csr, err := pkicontrollers.NewAggregated(ctx, pkicontrollers.AggregatedConfig{
 		Host:         core.HostConfig,
-		Namespace:    core.Aggregated.Namespace,
-		Service:      core.Aggregated.Service,
+		Namespace:    core.Settings.Aggregated.Namespace,
+		Service:      core.Settings.Aggregated.Service,
 		GroupVersion: s.groups.csr,
 		CSRClient: func(userAgent string) (rest.Interface, error) {
 			config := rest.AddUserAgent(core.ClientConfig(), userAgent)
@@ -94,19 +97,9 @@ func (s *services) newAggregatedSigners(ctx context.Context, options signing.Opt
 	if err != nil {
 		return nil, err
 	}
-	return &server.Signers{Elected: controllers.Elected{Lead: csr.Lead, Run: csr.Run}}, nil
-}
-
-// checkTakeover warns if the server has taken over certificates.k8s.io. With renamed groups, it fails if the signers would use the
-// CAs of a former takeover without their revocations.
-func (s *services) checkTakeover(ctx context.Context) error {
-	switch cluster := s.core.Aggregated; {
-	case cluster == nil:
-		return nil
-	case cluster.GroupSuffix == "":
-		klog.FromContext(ctx).Error(nil, "A takeover ends with Kubernetes 1.38, which does not start with the takeover flags; "+
-			"move to renamed groups with nativeRequests before you upgrade", "group", certificatesv1.GroupName, "steps", "docs/operations/takeover.md")
-		return nil
+	// The CAs that were just loaded can be those of a former takeover, whose revocations are in another group.
+	if err := revocation.CheckFormerGroup(ctx, core.Backend.KV(), core.Settings.EtcdPrefix(), s.groups.pki.Group, s.catalog.All()); err != nil {
+		return nil, err
 	}
-	return revocation.CheckFormerGroup(ctx, s.core.Backend.KV(), s.core.EtcdPrefix(), s.groups.pki.Group, s.catalog.All())
+	return &server.Signers{Elected: controllers.Elected{Lead: csr.Lead, Run: csr.Run}}, nil
 }

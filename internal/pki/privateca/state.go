@@ -28,9 +28,9 @@ type state struct {
 
 func (c Config) hold(db server.Database) rollback.Hold {
 	// A test server signs its users' certificates without records.
-	hold := rollback.Hold{KV: db.Backend.KV(), WithLogins: db.Standalone != nil && !c.IgnoreLosses}
-	if !db.Embedded() {
-		hold.Prefix = db.StatePrefix
+	hold := rollback.Hold{KV: db.Backend.KV(), WithLogins: db.Settings.Standalone != nil && !c.IgnoreLosses}
+	if !db.Settings.Embedded() {
+		hold.Prefix = db.Settings.StatePrefix
 	}
 	return hold
 }
@@ -43,30 +43,30 @@ func (c Config) openState(ctx context.Context, core *server.Core) (state, error)
 		}
 	}
 	hold := c.hold(core.Database)
-	if !core.Embedded() {
+	if !core.Settings.Embedded() {
 		if err := hold.DetectRestore(ctx, time.Now(), false); err != nil {
 			return state{}, err
 		}
 	}
 	// An aggregated server has no grants that a hold would suspend, and no signers without the file.
-	if core.Standalone != nil {
+	if core.Settings.Standalone != nil {
 		hold.Announce(ctx)
 		if err := c.checkSignersFlag(ctx, core, hold); err != nil {
 			return state{}, err
 		}
 	}
-	steady, err := steadyclock.Open(ctx, core.Clock, hold.KV, hold.Prefix+"rollback.pinnace.dev/clock")
+	steady, err := steadyclock.Open(ctx, core.Settings.Clock, hold.KV, hold.Prefix+"rollback.pinnace.dev/clock")
 	return state{hold: hold, steadyClock: steady}, err
 }
 
 // checkSignersFlag fails if a forgotten --signers-config would bring back the built-in signers.
 func (c Config) checkSignersFlag(ctx context.Context, core *server.Core, hold rollback.Hold) error {
-	if c.IgnoreLosses || !slices.ContainsFunc([]string{approver.Name, signer.Name, cleaner.Name}, core.Standalone.RunsController) {
+	if c.IgnoreLosses || !slices.ContainsFunc([]string{approver.Name, signer.Name, cleaner.Name}, core.Settings.Standalone.RunsController) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, core.ServerRun.RequestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, core.Settings.ServerRun.RequestTimeout)
 	defer cancel()
-	record := signersflag.Record{KV: hold.KV, StatePrefix: hold.Prefix, EtcdPrefix: core.EtcdPrefix()}
+	record := signersflag.Record{KV: hold.KV, StatePrefix: hold.Prefix, EtcdPrefix: core.Settings.EtcdPrefix()}
 	if c.SignersFile == "" && !c.SignersFileSet {
 		return record.Check(ctx)
 	}
