@@ -45,7 +45,7 @@ func testAllGroups(t *testing.T, config *rest.Config) {
 	must(t, err)
 	native := newDaemonSet("native")
 	renamed := (*pinnaceappsv1.DaemonSet)(newDaemonSet("renamed"))
-	objects := []client.Object{native, renamed, &pkiv1alpha1.CertificateAuthority{ObjectMeta: metav1.ObjectMeta{Name: "pinnace-serving"}}}
+	objects := []client.Object{native, renamed, &pkiv1alpha1.CertificateAuthority{Name: "pinnace-serving"}}
 	type event struct {
 		controller int
 		name       string
@@ -83,7 +83,7 @@ func testInformer(t *testing.T, clients *clientset.Clientset) {
 	must(t, err)
 	requests := clients.CertificatesV1().CertificateSigningRequests()
 	request, err := requests.Create(t.Context(), &pinnacecertificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "web"},
+		Name: "web",
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: "pinnace.dev/serving", Request: content,
 			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},
@@ -102,7 +102,7 @@ func testInformer(t *testing.T, clients *clientset.Clientset) {
 func newDaemonSet(name string) *appsv1.DaemonSet {
 	labels := map[string]string{"app": name}
 	return &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
+		Namespace: "default", Name: name,
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{

@@ -19,7 +19,6 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
@@ -167,7 +166,7 @@ func startIssuer(t *testing.T, group string, config *rest.Config) *x509.CertPool
 	issuer := &Issuer{SignerName: signerName, Group: group, CA: tls.Certificate{Leaf: ca, PrivateKey: key}, Lifetime: 24 * time.Hour}
 	manager, err := issuer.NewManager(config, ctrl.Options{
 		Metrics:    metricsserver.Options{BindAddress: "0"},
-		Controller: controllerconfig.Controller{SkipNameValidation: ptr.To(true)}, // the tests run several controllers with the same name
+		Controller: controllerconfig.Controller{SkipNameValidation: new(true)}, // the tests run several controllers with the same name
 	})
 	must(t, err)
 	startManager(t, manager)
@@ -184,8 +183,8 @@ func requestCertificate(t *testing.T, requests client.Client, group, name string
 	content, err := cert.MakeCSR(key, &pkix.Name{CommonName: "robot"}, []string{"robot.example.com"}, nil)
 	must(t, err)
 	request := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: signerName, Request: content, Usages: usages, ExpirationSeconds: ptr.To[int32](3600)},
+		Name: name,
+		Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: signerName, Request: content, Usages: usages, ExpirationSeconds: ptr.To[int32](3600)},
 	}
 	must(t, requests.Create(t.Context(), inGroup(group, request)))
 	request.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{

@@ -226,7 +226,7 @@ func (s *testServer) testGarbageCollection(t *testing.T) {
 
 func (s *testServer) testNamespaceDeletion(t *testing.T) {
 	namespaces, ships := s.kube.CoreV1().Namespaces(), s.shipsIn("v1alpha1", "baltic")
-	_, err := namespaces.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "baltic"}}, metav1.CreateOptions{})
+	_, err := namespaces.Create(t.Context(), &corev1.Namespace{Name: "baltic"}, metav1.CreateOptions{})
 	noError(t, err)
 	_, err = ships.Create(t.Context(), untypedShip("v1alpha1", "vega", "Riga"), metav1.CreateOptions{})
 	noError(t, err)

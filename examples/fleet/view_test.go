@@ -119,7 +119,7 @@ func TestViewGuarantees(t *testing.T) {
 		"deletion": viewServer.testDeletion, "panic": viewServer.testPanic,
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := s.kube.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+			_, err := s.kube.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{Name: name}, metav1.CreateOptions{})
 			noError(t, err)
 			s.takeWarnings()
 			test(s, t, name)
@@ -432,10 +432,10 @@ func (s viewServer) testMessages(t *testing.T, namespace string) {
 func (s viewServer) testHiddenObjects(t *testing.T, namespace string) {
 	admin, guest := s.clients(namespace)
 	hidden := s.launch(t, namespace, "vega", "hide")
-	tender := &fleetv1.Ship{ObjectMeta: metav1.ObjectMeta{Name: "tender"}, Spec: fleetv1.ShipSpec{Port: "Kiel"}}
+	tender := &fleetv1.Ship{Name: "tender", Spec: fleetv1.ShipSpec{Port: "Kiel"}}
 	tender.OwnerReferences = []metav1.OwnerReference{{APIVersion: fleetGroup + "/v1", Kind: "Ship", Name: "vega", UID: hidden.UID}}
 	for _, dryRun := range [][]string{{metav1.DryRunAll}, nil} {
-		other := &fleetv1.Ship{ObjectMeta: metav1.ObjectMeta{Name: "vega", UID: "other"}, Spec: tender.Spec}
+		other := &fleetv1.Ship{Name: "vega", UID: "other", Spec: tender.Spec}
 		_, update := guest.Update(t.Context(), other, metav1.UpdateOptions{DryRun: dryRun})
 		_, patch := guest.Patch(t.Context(), "vega", types.MergePatchType, []byte(`{}`), metav1.PatchOptions{DryRun: dryRun})
 		_, apply := guest.Apply(t.Context(), shipToKiel("vega").WithNamespace(namespace), metav1.ApplyOptions{FieldManager: "guest", Force: true, DryRun: dryRun})

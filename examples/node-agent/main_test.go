@@ -42,7 +42,7 @@ func TestMain(m *testing.M) {
 
 // Each test has its own server, so all can use the same cluster-scoped name.
 func newAgent() *NodeAgent {
-	return &NodeAgent{ObjectMeta: metav1.ObjectMeta{Name: "logs"}, Spec: NodeAgentSpec{Image: "registry.example/logs:1.0"}}
+	return &NodeAgent{Name: "logs", Spec: NodeAgentSpec{Image: "registry.example/logs:1.0"}}
 }
 
 func TestDeletingAnAgentRemovesItsObjects(t *testing.T) {

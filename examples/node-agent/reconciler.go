@@ -83,10 +83,10 @@ func (r reconciler) ensureDaemonSet(ctx context.Context, agent *NodeAgent) error
 		if set.UID == "" {
 			labels := map[string]string{"example.com/node-agent": agent.Name}
 			set.Spec.Selector = &metav1.LabelSelector{MatchLabels: labels}
-			set.Spec.Template = corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{
+			set.Spec.Template = corev1.PodTemplateSpec{Labels: labels, Spec: corev1.PodSpec{
 				ServiceAccountName: agent.Name,
 				Containers:         []corev1.Container{{Name: "agent", VolumeMounts: []corev1.VolumeMount{{Name: "tls", MountPath: "/etc/tls"}}}},
-				Volumes:            []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: agent.Name}}}},
+				Volumes:            []corev1.Volume{{Name: "tls", Secret: &corev1.SecretVolumeSource{SecretName: agent.Name}}},
 			}}
 		}
 		set.Spec.Template.Spec.Containers[0].Image = agent.Spec.Image
@@ -113,7 +113,7 @@ func (r reconciler) ensureCertificate(ctx context.Context, agent *NodeAgent) (st
 	}
 
 	// The name contains the Secret's UID, so that a new key never gets the certificate of an old one.
-	csr := &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: agent.Name + "-" + string(secret.UID)}}
+	csr := &certificatesv1.CertificateSigningRequest{Name: agent.Name + "-" + string(secret.UID)}
 	err = r.ensure(ctx, agent, csr, func() error {
 		if csr.UID != "" {
 			return nil

@@ -11,7 +11,6 @@ import (
 	reportsv1 "example.com/reports/pkg/apis/reports/v1"
 	"example.com/reports/pkg/postgres"
 	"example.com/reports/pkg/registry/reports/report"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers/storetest"
@@ -29,7 +28,7 @@ func TestStore(t *testing.T) {
 		store := handlers.Store[reportsv1.Report]{
 			List: h.List, Get: h.Get, Create: h.Create, Update: h.Update, Delete: h.Delete, Revision: h.Revision, Watch: h.Watch,
 		}
-		sample := &reportsv1.Report{ObjectMeta: metav1.ObjectMeta{Namespace: "default"}}
+		sample := &reportsv1.Report{Namespace: "default"}
 		noError(t, storetest.Check(t.Context(), store, sample))
 
 		_, err = h.List(t.Context(), handlers.Query{Revision: 1})

@@ -159,7 +159,7 @@ func (s *acmeServer) startPinnace(ctx context.Context, dir string) error {
 
 func (s *acmeServer) register(ctx context.Context, directory string, roots []byte, binding *acme.ExternalAccountBinding) error {
 	for range acmeClients {
-		connection, err := newClient(&rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: roots}})
+		connection, err := newClient(&rest.Config{CAData: roots})
 		if err != nil {
 			return err
 		}

@@ -186,11 +186,12 @@ const allocsHeader = `# Baseline of allocations per request. "make verify-allocs
 `
 
 func (a *allocs) String() string {
-	text := allocsHeader + fmt.Sprintf("%8s  %s\n", "with", a.built)
+	var text strings.Builder
+	text.WriteString(allocsHeader + fmt.Sprintf("%8s  %s\n", "with", a.built))
 	for _, row := range a.rows {
-		text += fmt.Sprintf("%8s  %s\n", digits(row.count), row.workload)
+		fmt.Fprintf(&text, "%8s  %s\n", digits(row.count), row.workload)
 	}
-	return text
+	return text.String()
 }
 
 func parseAllocs(text string) (*allocs, error) {

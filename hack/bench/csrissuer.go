@@ -108,8 +108,8 @@ func (i csrIssuer) connect(ctx context.Context) (*client, error) {
 
 func (i csrIssuer) encode(a nodeRequest) (request, error) {
 	body, err := runtime.Encode(i.codec, &certificatesv1.CertificateSigningRequest{
-		TypeMeta:   metav1.TypeMeta{APIVersion: i.version.String(), Kind: "CertificateSigningRequest"},
-		ObjectMeta: metav1.ObjectMeta{Name: a.name},
+		APIVersion: i.version.String(), Kind: "CertificateSigningRequest",
+		Name: a.name,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: certificatesv1.KubeAPIServerClientKubeletSignerName,
 			Usages:     []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth},

@@ -16,13 +16,12 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // createCSR is a client-go Create for a signer that no server runs, so the CSR stays pending.
 func createCSR(o *object) (request, error) {
 	body, err := o.encode(&certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: o.name},
+		Name: o.name,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: signer,
 			Usages:     []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth},

@@ -9,7 +9,6 @@ import (
 	"net/http"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -19,7 +18,7 @@ type directIssuer struct{ csrIssuer }
 
 func (directIssuer) encode(a nodeRequest) (request, error) {
 	body, err := json.Marshal(&pkiv1alpha1.CertificateIssuance{
-		TypeMeta: metav1.TypeMeta{APIVersion: pkiv1alpha1.GroupVersion.String(), Kind: "CertificateIssuance"},
+		APIVersion: pkiv1alpha1.GroupVersion.String(), Kind: "CertificateIssuance",
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
 			SignerName: certificatesv1.KubeAPIServerClientKubeletSignerName,
 			Usages:     []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageClientAuth},

@@ -47,7 +47,7 @@ func (m fleetMachine) enroll(ctx context.Context, admin *caclient.Client) error 
 		return err
 	}
 	_, err := machinecli.Request{
-		Options: machinecli.Options{Signer: renewingSigner, Duration: day, Approve: true, Report: m.report}, Files: m.files,
+		Signer: renewingSigner, Duration: day, Approve: true, Report: m.report, Files: m.files,
 		Template: &x509.CertificateRequest{Subject: pkix.Name{CommonName: name}, DNSNames: []string{name}},
 	}.Run(ctx, func(context.Context) (*caclient.Client, error) { return admin, nil })
 	return err
@@ -55,7 +55,7 @@ func (m fleetMachine) enroll(ctx context.Context, admin *caclient.Client) error 
 
 func (m fleetMachine) renewal() *machinecli.Renewal {
 	return &machinecli.Renewal{
-		Options: machinecli.Options{Report: m.report}, Files: m.files,
+		Report: m.report, Files: m.files,
 		Locate: func(saved caclient.Address) (*rest.Config, bool, error) {
 			// client-go shares a connection among equal TLS configurations.
 			saved.Roots += "# " + string(m.files) + "\n"

@@ -109,7 +109,7 @@ func TestFollowRequiresApprovalFirst(t *testing.T) {
 
 func TestCopyObject(t *testing.T) {
 	t.Parallel()
-	original := certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "node-0000001", UID: uuid.NewUUID()}}
+	original := certificatesv1.CertificateSigningRequest{Name: "node-0000001", UID: uuid.NewUUID()}
 	stored := &mvccpb.KeyValue{Key: []byte(csrKeys + original.Name), Value: encodeCSR(t, original)}
 	key, value := copyObject(stored)
 	var copied certificatesv1.CertificateSigningRequest

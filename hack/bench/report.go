@@ -126,14 +126,15 @@ func (out *result) writeSamples(w io.Writer, contenders []contender, workloads [
 		fmt.Fprintf(&text, "server: %s\n", c.name)
 		for _, workload := range workloads {
 			for round := range out.rounds {
-				line := "Benchmark" + strings.NewReplacer(" ", "_", ",", "").Replace(workload.name) + " 1"
+				var line strings.Builder
+				line.WriteString("Benchmark" + strings.NewReplacer(" ", "_", ",", "").Replace(workload.name) + " 1")
 				for f := range figures {
 					if samples := out.samples[point{workload.name, f}]; samples != nil {
 						_, unit := f.heading()
-						line += fmt.Sprintf(" %g %s", samples[c.name][round], unit)
+						fmt.Fprintf(&line, " %g %s", samples[c.name][round], unit)
 					}
 				}
-				text.WriteString(line + "\n")
+				text.WriteString(line.String() + "\n")
 			}
 		}
 	}

@@ -120,7 +120,7 @@ func configureStepCA(dir, address string) (string, stepIssuer, error) {
 		write("root.crt", rootPEM), write("intermediate.crt", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: intermediate})),
 		write("intermediate.key", keyPEM), address, filepath.Join(dir, "db"),
 		base64.RawURLEncoding.EncodeToString(public[1:33]), base64.RawURLEncoding.EncodeToString(public[33:])))
-	return config, stepIssuer{&rest.Config{Host: "https://" + address, TLSClientConfig: rest.TLSClientConfig{CAData: rootPEM}}, provisioner}, errors.Join(errs...)
+	return config, stepIssuer{&rest.Config{Host: "https://" + address, CAData: rootPEM}, provisioner}, errors.Join(errs...)
 }
 
 type stepIssuer struct {

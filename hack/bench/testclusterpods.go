@@ -72,7 +72,7 @@ func rollOutDeployment(ctx context.Context, kubeconfig string, pods int) error {
 	}
 	labels := map[string]string{"app": "web"}
 	deployments := client.AppsV1().Deployments(metav1.NamespaceDefault)
-	web, err := deployments.Create(ctx, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Spec: appsv1.DeploymentSpec{
+	web, err := deployments.Create(ctx, &appsv1.Deployment{Name: "web", Spec: appsv1.DeploymentSpec{
 		Replicas: new(int32(pods)),
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{

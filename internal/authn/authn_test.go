@@ -11,6 +11,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"maps"
 	"math/big"
 	"net/http"
 	"net/http/httptest"
@@ -218,9 +219,7 @@ func TestClientCertificates(t *testing.T) {
 				if test.certificate != nil {
 					request.TLS.PeerCertificates = []*x509.Certificate{test.certificate}
 				}
-				for key, values := range test.header {
-					request.Header[key] = values
-				}
+				maps.Copy(request.Header, test.header)
 				response, ok, err := a.AuthenticateRequest(request)
 				if test.fails != "" {
 					checkRefused(t, response, ok, err, test.fails)

@@ -120,7 +120,7 @@ func delegating(t *testing.T, users dynamiccertificates.CAContentProvider, proxi
 		}
 	}))
 	t.Cleanup(cluster.Close)
-	client, err := authenticationclient.NewForConfig(&rest.Config{Host: cluster.URL, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}})
+	client, err := authenticationclient.NewForConfig(&rest.Config{Host: cluster.URL, QPS: -1, ContentType: runtime.ContentTypeJSON})
 	require.NoError(t, err)
 	out, _, err := authenticatorfactory.DelegatingAuthenticatorConfig{
 		Anonymous: &apiserver.AnonymousAuthConfig{Enabled: true}, ClientCertificateCAContentProvider: users, RequestHeaderConfig: proxies,

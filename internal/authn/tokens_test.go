@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -197,9 +198,7 @@ func TestConfigurationFile(t *testing.T) {
 
 	claims := func(changes map[string]any) map[string]any {
 		out := map[string]any{"aud": "pinnace", "sub": "ann", "hd": "example.com", "roles": []string{"developers"}, "id": "7", "tenant": "blue"}
-		for key, value := range changes {
-			out[key] = value
-		}
+		maps.Copy(out, changes)
 		return out
 	}
 	const ann = "jwt:ann uid=7 groups=jwt:developers," + user.AllAuthenticated + " tenant=[blue]"

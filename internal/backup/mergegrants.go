@@ -85,7 +85,7 @@ func mergeGrants(s grantStates, now time.Time) mergedGrants {
 		}
 	}
 
-	merged := mergedGrants{side: side{entries: entries, markersSince: s.stored.markersSince}}
+	merged := mergedGrants{entries: entries, markersSince: s.stored.markersSince}
 	if s.archived.markersSince.After(merged.markersSince) {
 		merged.markersSince = s.archived.markersSince
 	}

@@ -35,7 +35,7 @@ type modelDatabase struct {
 }
 
 func newModelDatabase() modelDatabase {
-	return modelDatabase{side: side{entries: map[string][]byte{}}, created: sets.New[string](), restrictions: sets.New[string]()}
+	return modelDatabase{entries: map[string][]byte{}, created: sets.New[string](), restrictions: sets.New[string]()}
 }
 
 func (d modelDatabase) clone() modelDatabase {

@@ -70,7 +70,7 @@ func createSystemNamespaces(ctx context.Context, client corev1client.NamespaceIn
 		if _, err := existing.Get(name); err == nil {
 			continue
 		}
-		_, err := client.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{FieldManager: systemNamespacesManager})
+		_, err := client.Create(ctx, &corev1.Namespace{Name: name}, metav1.CreateOptions{FieldManager: systemNamespacesManager})
 		// AlreadyExists is not an error, because the lister may be stale.
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			errs = append(errs, fmt.Errorf("creating namespace %s: %w", name, err))

@@ -38,10 +38,8 @@ type lister struct {
 func (l lister) Get(name string) (*corev1.Namespace, error) {
 	l.lock.Lock()
 	defer l.lock.Unlock()
-	for _, known := range l.names {
-		if known == name {
-			return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, nil
-		}
+	if slices.Contains(l.names, name) {
+		return &corev1.Namespace{Name: name}, nil
 	}
 	return nil, apierrors.NewNotFound(corev1.Resource("namespaces"), name)
 }

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/apis/example"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
@@ -21,9 +20,8 @@ import (
 
 // benchPod returns a pod of about 2 KiB, the size of a typical CSR.
 func benchPod(name string) *example.Pod {
-	return &example.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "ns", Name: name, Annotations: map[string]string{"request": strings.Repeat("r", 2000)},
-	}}
+	return &example.Pod{
+		Namespace: "ns", Name: name, Annotations: map[string]string{"request": strings.Repeat("r", 2000)}}
 }
 
 // forEachTransport runs a benchmark with the in-process client and with gRPC over a unix socket. etcd is in this

@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/apiserver/pkg/apis/example"
@@ -24,7 +23,6 @@ import (
 	cachermetrics "k8s.io/apiserver/pkg/storage/cacher/metrics"
 	"k8s.io/apiserver/pkg/storage/feature"
 	"k8s.io/apiserver/pkg/storage/storagebackend/factory"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -64,7 +62,7 @@ func TestReadsWhileOthersWrite(t *testing.T) {
 			before := consistentReads(t, name+"pods", "true")
 			for reading, read := range map[string]func(*testing.T, storage.Interface) []string{"list": listedNames, "watch": watchedNames} {
 				for n := range count {
-					pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprintf("%s-%d", reading, n)}}
+					pod := &example.Pod{Namespace: "ns", Name: fmt.Sprintf("%s-%d", reading, n)}
 					require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 					_, err := client.Put(t.Context(), "/other", "one more")
 					require.NoError(t, err)
@@ -99,7 +97,7 @@ func TestProgressIsPerWatch(t *testing.T) {
 				put, err := client.Put(t.Context(), "/other", "x")
 				require.NoError(t, err)
 				last := begin(put.Header.Revision)
-				pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprint("p", n)}}
+				pod := &example.Pod{Namespace: "ns", Name: fmt.Sprint("p", n)}
 				require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 				<-last.ResultChan()
 				for range 100 { // enough requests that some are still pending when the next watch starts
@@ -143,7 +141,7 @@ func watchedNames(t *testing.T, s storage.Interface) []string {
 	t.Helper()
 	predicate := everything(0, "")
 	predicate.AllowWatchBookmarks = true
-	w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{Predicate: predicate, SendInitialEvents: ptr.To(true), Recursive: true})
+	w, err := s.Watch(t.Context(), podsPrefix, storage.ListOptions{Predicate: predicate, SendInitialEvents: new(true), Recursive: true})
 	require.NoError(t, err)
 	defer w.Stop()
 	var pods []example.Pod
@@ -207,7 +205,7 @@ func compareStorage(t *testing.T, client *clientv3.Client, want, got storage.Int
 		key, out := podsPrefix+"ns/"+name, &example.Pod{}
 		switch step / 3 {
 		case 0:
-			require.NoError(t, got.Create(t.Context(), key, &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: map[string]string{"app": "agent"}}}, out, 0))
+			require.NoError(t, got.Create(t.Context(), key, &example.Pod{Namespace: "ns", Name: name, Labels: map[string]string{"app": "agent"}}, out, 0))
 		case 1:
 			require.NoError(t, got.GuaranteedUpdate(t.Context(), key, out, false, nil, storage.SimpleUpdate(func(obj runtime.Object) (runtime.Object, error) {
 				obj.(*example.Pod).Labels["app"] = name
@@ -252,7 +250,7 @@ func TestImmediateProgress(t *testing.T) {
 			return countedProgress{raw, &requests}, destroy, err
 		})
 		s := pods(t, withCacher(e, counted, immediate), "pods", true)
-		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: strconv.FormatBool(immediate)}}
+		pod := &example.Pod{Namespace: "ns", Name: strconv.FormatBool(immediate)}
 		require.NoError(t, s.Create(ctx, podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 		require.Eventually(t, func() error { // the cache and its watch start in the background
 			_, err := e.client.Put(ctx, "/other", "one more")

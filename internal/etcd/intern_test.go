@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/apis/example"
 	"k8s.io/apiserver/pkg/storage"
 
@@ -19,7 +18,7 @@ func TestOnlyListsAndWatchesAreInterned(t *testing.T) {
 	e := start(t)
 	labels := map[string]string{"team": "agents"}
 	create := func(s storage.Interface, name string) {
-		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels}}
+		pod := &example.Pod{Namespace: "ns", Name: name, Labels: labels}
 		require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+name, pod, &example.Pod{}, 0))
 	}
 	s, destroy, err := storageFactory{e, &e.interned}.newStorage(podArgs(podConfig(t, false)))

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -149,9 +150,9 @@ func frames(t *testing.T, segment string) []frame {
 
 func lastEntry(t *testing.T, all []frame) frame {
 	t.Helper()
-	for n := len(all) - 1; n >= 0; n-- {
-		if all[n].record.GetType() == wal.EntryType {
-			return all[n]
+	for _, a := range slices.Backward(all) {
+		if a.record.GetType() == wal.EntryType {
+			return a
 		}
 	}
 	t.Fatal("the WAL contains no Raft entry")

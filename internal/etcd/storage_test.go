@@ -29,7 +29,7 @@ func createPods(t testing.TB, s storage.Interface, count int) *example.Pod {
 	t.Helper()
 	out := &example.Pod{}
 	for n := range count {
-		pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprintf("pod-%05d", n)}}
+		pod := &example.Pod{Namespace: "ns", Name: fmt.Sprintf("pod-%05d", n)}
 		*out = example.Pod{}
 		require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/"+pod.Name, pod, out, 0))
 	}
@@ -139,7 +139,7 @@ func TestWatchList(t *testing.T) {
 	if got := strings.Join(names, " "); got != "pod-00000 pod-00001 pod-00002" {
 		t.Errorf("got initial events for %s, want the three pods in order", got)
 	}
-	createPod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "new"}}
+	createPod := &example.Pod{Namespace: "ns", Name: "new"}
 	require.NoError(t, s.Create(t.Context(), podsPrefix+"ns/new", createPod, &example.Pod{}, 0))
 	event := <-w.ResultChan()
 	if cached, ok := event.Object.(runtime.CacheableObject); ok {
@@ -259,7 +259,7 @@ func TestRequestsAreCanceled(t *testing.T) {
 	s := decorated(t, e, "pods", true)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	pod := &example.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a"}}
+	pod := &example.Pod{Namespace: "ns", Name: "a"}
 	if err := s.Create(ctx, podsPrefix+"ns/a", pod, &example.Pod{}, 0); err == nil {
 		t.Error("a write with a canceled context succeeded")
 	}

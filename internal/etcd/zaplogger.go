@@ -6,6 +6,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	etcderrors "go.etcd.io/etcd/server/v3/etcdserver/errors"
@@ -45,7 +46,7 @@ func (c *klogCore) Enabled(level zapcore.Level) bool {
 }
 
 func (c *klogCore) With(fields []zapcore.Field) zapcore.Core {
-	return &klogCore{logger: c.logger, fields: append(c.fields[:len(c.fields):len(c.fields)], fields...)}
+	return &klogCore{logger: c.logger, fields: append(slices.Clip(c.fields), fields...)}
 }
 
 func (c *klogCore) Check(entry zapcore.Entry, checked *zapcore.CheckedEntry) *zapcore.CheckedEntry {
@@ -57,7 +58,7 @@ func (c *klogCore) Check(entry zapcore.Entry, checked *zapcore.CheckedEntry) *za
 
 // Write logs an entry to klog. It skips panic and fatal entries, because the hook handles those.
 func (c *klogCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
-	pairs, err := keysAndValues(append(c.fields[:len(c.fields):len(c.fields)], fields...))
+	pairs, err := keysAndValues(append(slices.Clip(c.fields), fields...))
 	switch {
 	case entry.Level > zapcore.ErrorLevel:
 	case entry.Level == zapcore.ErrorLevel && !isFirstStartError(entry.Message, err) && entry.LoggerName != boltLogger,

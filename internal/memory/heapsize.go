@@ -36,8 +36,8 @@ func ReferencedSize(v reflect.Value) (size int64) {
 		}
 	case reflect.Struct:
 		if v.Type() != reflect.TypeFor[time.Time]() { // a time.Time points only to a shared Location
-			for i := range v.NumField() {
-				size += ReferencedSize(v.Field(i))
+			for _, field := range v.Fields() {
+				size += ReferencedSize(field)
 			}
 		}
 	}

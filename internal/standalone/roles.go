@@ -5,7 +5,6 @@ package standalone
 
 import (
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Roles returns the bootstrap roles that give view, edit and admin all of kube-apiserver's permissions for ServiceAccounts. The
@@ -13,12 +12,10 @@ import (
 func Roles() []rbacv1.ClusterRole {
 	role := func(target string, verbs ...string) rbacv1.ClusterRole {
 		return rbacv1.ClusterRole{
-			ObjectMeta: metav1.ObjectMeta{
-				Name:        "pinnace:serviceaccounts:aggregate-to-" + target,
-				Labels:      map[string]string{"kubernetes.io/bootstrapping": "rbac-defaults", "rbac.authorization.k8s.io/aggregate-to-" + target: "true"},
-				Annotations: map[string]string{rbacv1.AutoUpdateAnnotationKey: "true"},
-			},
-			Rules: []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"serviceaccounts"}, Verbs: verbs}},
+			Name:        "pinnace:serviceaccounts:aggregate-to-" + target,
+			Labels:      map[string]string{"kubernetes.io/bootstrapping": "rbac-defaults", "rbac.authorization.k8s.io/aggregate-to-" + target: "true"},
+			Annotations: map[string]string{rbacv1.AutoUpdateAnnotationKey: "true"},
+			Rules:       []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"serviceaccounts"}, Verbs: verbs}},
 		}
 	}
 	return []rbacv1.ClusterRole{

@@ -112,7 +112,7 @@ func isConvertible(scheme *runtime.Scheme, kind schema.GroupKind) (convertible, 
 		}
 		// The parameters of ConvertTo and ConvertFrom have a type from controller-runtime, so only their names can be checked.
 		object := reflect.New(goType)
-		if _, isHub := object.Interface().(interface{ Hub() }); isHub {
+		if _, isHub := reflect.TypeAssert[interface{ Hub() }](object); isHub {
 			hubs++
 		} else if object.MethodByName("ConvertTo").IsValid() && object.MethodByName("ConvertFrom").IsValid() {
 			spokes++

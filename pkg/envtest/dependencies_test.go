@@ -119,7 +119,7 @@ func TestEachServerClosesItsDependenciesLast(t *testing.T) {
 		<-journals["a"].started
 		cancel()
 	}()
-	slow := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "slow"}}
+	slow := &corev1.ConfigMap{Name: "slow"}
 	_, err := kubernetes.NewForConfigOrDie(servers["a"].Config).CoreV1().ConfigMaps("default").Create(ctx, slow, metav1.CreateOptions{})
 	if !errors.Is(err, context.Canceled) {
 		t.Fatalf("got error %v, want a canceled request", err)

@@ -43,7 +43,7 @@ func TestDaemonSetDefaults(t *testing.T) {
 	client := kubernetes.NewForConfigOrDie(start(t, &envtest.Environment{}))
 	labels := map[string]string{"app": "agent"}
 	created, err := client.AppsV1().DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "agent"},
+		Name: "agent",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{

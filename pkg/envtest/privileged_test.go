@@ -84,7 +84,7 @@ func startValidatingServer(t *testing.T, args ...string) *validatingServer {
 func (s *validatingServer) results(t *testing.T) map[string]error {
 	t.Helper()
 	_, admitted := kubernetes.NewForConfigOrDie(s.Config).CoreV1().ConfigMaps("default").Create(t.Context(),
-		&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "agent"}}, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+		&corev1.ConfigMap{Name: "agent"}, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	return map[string]error{"admission plugin": admitted, "controller": <-s.controlled, "OpenFunc": s.opened}
 }
 

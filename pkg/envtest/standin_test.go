@@ -91,7 +91,7 @@ func writeEnvtestCerts(t *testing.T, dir string) *rest.Config {
 	for name, content := range map[string][]byte{"ca.crt": ca.CertPEM, "apiserver.crt": serving.CertPEM, "apiserver.key": serving.KeyPEM} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}
-	return &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: ca.CertPEM, CertData: admin.CertPEM, KeyData: admin.KeyPEM}}
+	return &rest.Config{CAData: ca.CertPEM, CertData: admin.CertPEM, KeyData: admin.KeyPEM}
 }
 
 func awaitHealthy(t *testing.T, config *rest.Config, path string) {

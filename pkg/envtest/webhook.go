@@ -187,13 +187,13 @@ func (o *WebhookInstallOptions) install(ctx context.Context, config *rest.Config
 	}
 	probe := o.probeWebhook()
 	err = installWebhooks(ctx, o, client, client.AdmissionregistrationV1().ValidatingWebhookConfigurations(), o.ValidatingWebhooks,
-		&admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: probe.Name}, Webhooks: []admissionv1.ValidatingWebhook{probe}})
+		&admissionv1.ValidatingWebhookConfiguration{Name: probe.Name, Webhooks: []admissionv1.ValidatingWebhook{probe}})
 	if err != nil {
 		return err
 	}
 	name := probePrefix + "mutating.envtest.pinnace.dev"
 	return installWebhooks(ctx, o, client, client.AdmissionregistrationV1().MutatingWebhookConfigurations(), o.MutatingWebhooks,
-		&admissionv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: name}, Webhooks: []admissionv1.MutatingWebhook{{
+		&admissionv1.MutatingWebhookConfiguration{Name: name, Webhooks: []admissionv1.MutatingWebhook{{
 			Name: name, ClientConfig: probe.ClientConfig, Rules: probe.Rules, ObjectSelector: probe.ObjectSelector,
 			SideEffects: probe.SideEffects, AdmissionReviewVersions: probe.AdmissionReviewVersions,
 		}}})
@@ -212,7 +212,7 @@ func (o *WebhookInstallOptions) probeWebhook() admissionv1.ValidatingWebhook {
 		ClientConfig: admissionv1.WebhookClientConfig{URL: o.url(""), CABundle: []byte("invalid")},
 		Rules: []admissionv1.RuleWithOperations{{
 			Operations: []admissionv1.OperationType{admissionv1.Create},
-			Rule:       admissionv1.Rule{APIGroups: []string{coordinationv1.GroupName}, APIVersions: []string{"v1"}, Resources: []string{"leases"}},
+			APIGroups:  []string{coordinationv1.GroupName}, APIVersions: []string{"v1"}, Resources: []string{"leases"},
 		}},
 		ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{probeLabel: ""}},
 		SideEffects:    new(admissionv1.SideEffectClassNone), AdmissionReviewVersions: []string{"v1"},
@@ -230,7 +230,7 @@ func installWebhooks[T metav1.Object](ctx context.Context, o *WebhookInstallOpti
 			return fmt.Errorf("installing webhook configuration %q: %w", configuration.GetName(), err)
 		}
 	}
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "envtest-probe", Labels: map[string]string{probeLabel: ""}}}
+	lease := &coordinationv1.Lease{Name: "envtest-probe", Labels: map[string]string{probeLabel: ""}}
 	err := poll(ctx, o.PollInterval, o.MaxTime, func(ctx context.Context) (string, error) {
 		_, err := all.CoordinationV1().Leases(metav1.NamespaceDefault).Create(ctx, lease, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		switch {

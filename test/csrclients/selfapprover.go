@@ -54,8 +54,8 @@ func (r requester) selfApprove(ctx context.Context, dnsName string, pause time.D
 	}
 	csrs := r.client.CertificatesV1().CertificateSigningRequests()
 	created, err := csrs.Create(ctx, &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "workload-"},
-		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: r.signer, Request: request, Usages: usages()},
+		GenerateName: "workload-",
+		Spec:         certificatesv1.CertificateSigningRequestSpec{SignerName: r.signer, Request: request, Usages: usages()},
 	}, metav1.CreateOptions{})
 	if err != nil {
 		return err

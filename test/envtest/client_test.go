@@ -116,7 +116,7 @@ func testRequestsWithSuffix(t *testing.T, g *WithT, clients *clientset.Clientset
 	t.Cleanup(factory.Shutdown)
 
 	revisions := clients.AppsV1().ControllerRevisions("default")
-	first := &pinnaceappsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Data: runtime.RawExtension{Raw: []byte(`{"a":1}`)}}
+	first := &pinnaceappsv1.ControllerRevision{Name: "a", Data: runtime.RawExtension{Raw: []byte(`{"a":1}`)}}
 	g.Expect(revisions.Create(ctx, first, metav1.CreateOptions{})).To(HaveField("UID", Not(BeEmpty())))
 	second := pinnaceapply.ControllerRevision("a", "default").WithAPIVersion("apps." + suffix + "/v1").WithRevision(2)
 	g.Expect(revisions.Apply(ctx, second, metav1.ApplyOptions{FieldManager: "test", Force: true})).To(HaveField("Revision", int64(2)))

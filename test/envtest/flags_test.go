@@ -54,8 +54,8 @@ func TestBetaVersionsOfOwnGroups(t *testing.T) {
 	g.Expect(c.List(t.Context(), &coordinationv1beta1.LeaseCandidateList{})).To(Succeed())
 
 	beta := &certificatesv1beta1.ClusterTrustBundle{
-		ObjectMeta: metav1.ObjectMeta{Name: "example.com:a:b"},
-		Spec:       certificatesv1beta1.ClusterTrustBundleSpec{SignerName: "example.com/a", TrustBundle: string(env.Config.CAData)},
+		Name: "example.com:a:b",
+		Spec: certificatesv1beta1.ClusterTrustBundleSpec{SignerName: "example.com/a", TrustBundle: string(env.Config.CAData)},
 	}
 	g.Expect(c.Create(t.Context(), beta)).To(Succeed())
 	stable := &certificatesv1.ClusterTrustBundle{}

@@ -170,7 +170,7 @@ func TestUnsupportedFlags(t *testing.T) {
 func TestUnsupportedFlagWithOnlyWebhooks(t *testing.T) {
 	env, g := newEnvironment(t)
 	env.CRDDirectoryPaths = nil
-	env.WebhookInstallOptions.ValidatingWebhooks = []*admissionv1.ValidatingWebhookConfiguration{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}
+	env.WebhookInstallOptions.ValidatingWebhooks = []*admissionv1.ValidatingWebhookConfiguration{{Name: "a"}}
 	env.ControlPlane.APIServer.Configure().Set("no-such-flag", "a")
 	_, err := env.Start()
 	g.Expect(err).To(MatchError(ContainSubstring("--no-such-flag")))
@@ -192,7 +192,7 @@ func TestTokenAudienceIsTheIssuer(t *testing.T) {
 	const issuer = "https://example.com"
 	env.ControlPlane.APIServer.Configure().Set("service-account-issuer", issuer)
 	c := start(g, env)
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "robot"}}
+	account := &corev1.ServiceAccount{Namespace: "default", Name: "robot"}
 	g.Expect(c.Create(t.Context(), account)).To(Succeed())
 	request := &authenticationv1.TokenRequest{}
 	g.Expect(c.SubResource("token").Create(t.Context(), account, request)).To(Succeed())
@@ -217,8 +217,8 @@ func TestControllers(t *testing.T) {
 		t.Run(flags, func(t *testing.T) {
 			env, g := newEnvironment(t, strings.Fields(flags)...)
 			c := start(g, env)
-			dependent := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "dependent",
-				OwnerReferences: []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "NodeAgent", Name: "fake", UID: "1"}}}}
+			dependent := &corev1.ConfigMap{Namespace: "default", Name: "dependent",
+				OwnerReferences: []metav1.OwnerReference{{APIVersion: "example.com/v1", Kind: "NodeAgent", Name: "fake", UID: "1"}}}
 			g.Expect(c.Create(t.Context(), dependent)).To(Succeed())
 			get := func() error { return c.Get(t.Context(), client.ObjectKeyFromObject(dependent), dependent) }
 			if collects {
@@ -240,7 +240,7 @@ func TestRestartKeepsData(t *testing.T) {
 			server := env.ControlPlane.APIServer
 			server.CertDir = t.TempDir()
 			c := start(g, env)
-			kept := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "kept"}}
+			kept := &corev1.ConfigMap{Namespace: "default", Name: "kept"}
 			g.Expect(c.Create(t.Context(), kept)).To(Succeed())
 			g.Expect(server.Stop()).To(Succeed())
 			g.Expect(server.Start()).To(Succeed())

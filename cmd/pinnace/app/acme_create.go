@@ -165,7 +165,7 @@ func createACMECredential(ctx context.Context, client *caclient.Client, spec pki
 		return s, err
 	}
 	spec.CreatorKey = key.PublicKey().Bytes()
-	wanted := &pkiv1alpha1.ACMECredential{ObjectMeta: metav1.ObjectMeta{Name: rand.String(12)}, Spec: spec}
+	wanted := &pkiv1alpha1.ACMECredential{Name: rand.String(12), Spec: spec}
 	credential := &pkiv1alpha1.ACMECredential{}
 	// The warnings of the dry run would appear twice.
 	err = pki.RESTClient().Post().Resource("acmecredentials").Param("dryRun", metav1.DryRunAll).WarningHandler(rest.NoWarnings{}).

@@ -244,8 +244,7 @@ func awaitReady(ctx context.Context, s startingServer) error {
 			return err
 		}
 		logger := klog.FromContext(ctx)
-		var unready *server.UnreadyError
-		if errors.As(err, &unready) {
+		if unready, ok := errors.AsType[*server.UnreadyError](err); ok {
 			logger.Error(nil, "Still waiting to be ready", "failing", unready.Failing())
 		} else {
 			logger.Error(err, "Still waiting to be ready")

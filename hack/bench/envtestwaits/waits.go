@@ -110,7 +110,7 @@ func (w waits) startManager(ctx context.Context, config *rest.Config) error {
 // writeThenList writes another resource last, because that leaves the listed resource's watch cache behind etcd.
 func (w waits) writeThenList(ctx context.Context, api kubernetes.Interface, want int) error {
 	configMaps := api.CoreV1().ConfigMaps(metav1.NamespaceDefault)
-	written := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "a", Labels: map[string]string{"bench": ""}}}
+	written := &corev1.ConfigMap{GenerateName: "a", Labels: map[string]string{"bench": ""}}
 	began := time.Now()
 	if _, err := configMaps.Create(ctx, written, metav1.CreateOptions{}); err != nil {
 		return err
@@ -129,7 +129,7 @@ func (w waits) writeThenList(ctx context.Context, api kubernetes.Interface, want
 }
 
 func writeSecret(ctx context.Context, api kubernetes.Interface) error {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{GenerateName: "a"}}
+	secret := &corev1.Secret{GenerateName: "a"}
 	_, err := api.CoreV1().Secrets(metav1.NamespaceDefault).Create(ctx, secret, metav1.CreateOptions{})
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -46,10 +47,10 @@ func fakeCluster(t *testing.T, code int, data map[string]string, args ...func(*C
 		if r.URL.Path != "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication" {
 			t.Errorf("unexpected request for %s", r.URL.Path)
 		}
-		var object any = &corev1.ConfigMap{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, Data: data}
+		var object any = &corev1.ConfigMap{APIVersion: "v1", Kind: "ConfigMap", Data: data}
 		if code != http.StatusOK {
 			w.WriteHeader(code)
-			object = &metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Code: int32(code),
+			object = &metav1.Status{APIVersion: "v1", Kind: "Status", Code: int32(code),
 				Reason: metav1.StatusReason(strings.ReplaceAll(http.StatusText(code), " ", ""))}
 		}
 		if err := json.NewEncoder(w).Encode(object); err != nil {
@@ -85,9 +86,7 @@ func TestApplyTo(t *testing.T) {
 			"client-ca-file": "ca", "requestheader-client-ca-file": "ca", "requestheader-username-headers": `["X-Remote-User"]`,
 			"requestheader-allowed-names": `["front-proxy-client"]`,
 		}
-		for key, value := range change {
-			out[key] = value
-		}
+		maps.Copy(out, change)
 		return out
 	}
 	named := func(names string) map[string]string { return map[string]string{"requestheader-allowed-names": names} }
@@ -162,7 +161,7 @@ func TestAuthorizer(t *testing.T) {
 	}))
 	t.Cleanup(host.Close)
 	c, _ := fakeCluster(t, http.StatusOK, nil)
-	c.ClientConfig = &rest.Config{Host: host.URL, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeJSON}}
+	c.ClientConfig = &rest.Config{Host: host.URL, ContentType: runtime.ContentTypeJSON}
 	reviewer, err := c.newAuthorizer()
 	require.NoError(t, err)
 	check := func(want authorizer.Decision, of authorizer.AttributesRecord) {
@@ -235,11 +234,11 @@ func TestFrontProxyGuard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			seen := "nobody"
-			p := frontProxyGuard{names: headerrequest.StaticStringSlice(test.names), usernameHeaders: headerrequest.StaticStringSlice{"X-Remote-User"}}
-			p.Request = authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
-				seen = r.Header.Get("X-Remote-User")
-				return nil, false, test.delegateErr
-			})
+			p := frontProxyGuard{names: headerrequest.StaticStringSlice(test.names), usernameHeaders: headerrequest.StaticStringSlice{"X-Remote-User"},
+				Request: authenticator.RequestFunc(func(r *http.Request) (*authenticator.Response, bool, error) {
+					seen = r.Header.Get("X-Remote-User")
+					return nil, false, test.delegateErr
+				})}
 			r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 			r.TLS = test.tls
 			r.Header.Set("X-Remote-User", test.user)

@@ -108,7 +108,7 @@ func newFixture(t *testing.T, edits ...func(*handlers.Store[object])) *fixture {
 
 // replaceNamespace creates the namespace "ns" at some time from now, by the local clock.
 func (f *fixture) replaceNamespace(in time.Duration, cached bool) *corev1.Namespace {
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "ns", CreationTimestamp: metav1.NewTime(time.Now().Add(in)).Rfc3339Copy()}}
+	namespace := &corev1.Namespace{Name: "ns", CreationTimestamp: metav1.NewTime(time.Now().Add(in)).Rfc3339Copy()}
 	_ = f.host.Tracker().Delete(corev1.SchemeGroupVersion.WithResource("namespaces"), "", "ns") // it may not exist
 	require.NoError(f.t, f.host.Tracker().Add(namespace))
 	if cached {
@@ -123,7 +123,7 @@ func (f *fixture) as(name, verb string) context.Context {
 }
 
 func named(name string) *object {
-	return &object{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}}
+	return &object{Namespace: "ns", Name: name}
 }
 
 func aged(name string, age time.Duration) *object {
@@ -319,7 +319,7 @@ func (refusedTxn) Commit() (*clientv3.TxnResponse, error) { return nil, errors.N
 func TestFullDatabaseOfAnEarlierRelease(t *testing.T) {
 	f := newFixture(t)
 	f.replaceNamespace(-time.Minute, true)
-	require.NoError(t, f.cache.Add(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: metav1.NamespaceSystem, UID: "cluster"}}))
+	require.NoError(t, f.cache.Add(&corev1.Namespace{Name: metav1.NamespaceSystem, UID: "cluster"}))
 	f.guard.Record = NewClusterRecord(fullEtcd{}, nil, "/registry", "example.com")
 	for age, want := range map[time.Duration]bool{0: false, time.Hour: true} {
 		if got, err := f.guard.accessOf(f.as("tenant", "get")).hides(time.Now().Add(-age)); got != want || err != nil {

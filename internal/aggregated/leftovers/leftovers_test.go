@@ -16,7 +16,7 @@ func at(seconds int) metav1.Time {
 }
 
 func newNamespace(name string, created int) *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: at(created)}}
+	return &corev1.Namespace{Name: name, CreationTimestamp: at(created)}
 }
 
 func TestIs(t *testing.T) {

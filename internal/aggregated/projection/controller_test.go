@@ -50,7 +50,7 @@ func serveSource(t *testing.T, source *appsv1.DaemonSet, conflict *atomic.Bool) 
 
 func TestUnrecordedCopyIsRecreated(t *testing.T) {
 	source := signedSource(t, record{})
-	host := fake.NewClientset(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace, UID: "namespace"}})
+	host := fake.NewClientset(&corev1.Namespace{Name: source.Namespace, UID: "namespace"})
 	var created int
 	host.PrependReactor("create", daemonSets, func(action clienttesting.Action) (bool, runtime.Object, error) {
 		created++

@@ -13,7 +13,7 @@ import (
 // desiredCopy returns the native DaemonSet to write for a source DaemonSet. The native argument is the existing copy, or nil. The
 // result keeps that copy's UID and resourceVersion as preconditions for the update.
 func desiredCopy(source, native *appsv1.DaemonSet, r record, sourceName, revision string) *appsv1.DaemonSet {
-	desired := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: source.Name}}
+	desired := &appsv1.DaemonSet{Namespace: source.Namespace, Name: source.Name}
 	source.Spec.DeepCopyInto(&desired.Spec)
 	if native != nil {
 		desired.ObjectMeta = *native.ObjectMeta.DeepCopy()

@@ -20,7 +20,7 @@ func TestOverdueSources(t *testing.T) {
 	setPending(&pending.Status)
 	setOutcome(synced, outcome{reason: reasonSynced})
 	terminating := func(reason string, finalizers ...string) *appsv1.DaemonSet {
-		source := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: new(metav1.Now()), Finalizers: append(finalizers, finalizer)}}
+		source := &appsv1.DaemonSet{DeletionTimestamp: new(metav1.Now()), Finalizers: append(finalizers, finalizer)}
 		setOutcome(source, outcome{reason: reason})
 		return source
 	}

@@ -36,7 +36,7 @@ func (s *scriptedWatches) Watch(context.Context, string, storage.ListOptions) (w
 func TestStorageWatcherOutlastsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source := func(name string, finalizers ...string) *appsv1.DaemonSet {
-			return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, Finalizers: finalizers}}
+			return &appsv1.DaemonSet{Namespace: "default", Name: name, Finalizers: finalizers}
 		}
 		failed, closed, open := watch.NewRaceFreeFake(), watch.NewRaceFreeFake(), watch.NewRaceFreeFake()
 		failed.Add(source("existing", finalizer))

@@ -87,7 +87,7 @@ func TestDeletionWithOtherFinalizer(t *testing.T) {
 func TestOutlivedNamespace(t *testing.T) {
 	written := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	namespace := func(uid types.UID, age time.Duration) *corev1.Namespace {
-		return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{UID: uid, CreationTimestamp: metav1.NewTime(written.Add(-age))}}
+		return &corev1.Namespace{UID: uid, CreationTimestamp: metav1.NewTime(written.Add(-age))}
 	}
 	recorded := record{Namespace: testKey.namespaceID(namespace("first", 0))}
 	for name, test := range map[string]struct {
@@ -102,7 +102,7 @@ func TestOutlivedNamespace(t *testing.T) {
 		"a released record in an older namespace": {record{}, namespace("first", time.Hour), false},
 		"a released record in a newer namespace":  {record{}, namespace("second", -time.Minute), true},
 	} {
-		source := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(written)}}
+		source := &appsv1.DaemonSet{CreationTimestamp: metav1.NewTime(written)}
 		if got := testKey.outlivedNamespace(source, test.record, test.namespace); got != test.want {
 			t.Errorf("%s: outlivedNamespace = %t, want %t", name, got, test.want)
 		}
@@ -111,7 +111,7 @@ func TestOutlivedNamespace(t *testing.T) {
 
 // A namespace that is created again has no RoleBinding for Pinnace.
 func TestLeftoverIsDeletedWithoutRoleBinding(t *testing.T) {
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "agents", UID: "second", CreationTimestamp: metav1.Now()}}
+	namespace := &corev1.Namespace{Name: "agents", UID: "second", CreationTimestamp: metav1.Now()}
 	forbidden := apierrors.NewForbidden(appsv1.Resource(daemonSets), "agent", errors.New("no RoleBinding"))
 	for name, test := range map[string]struct {
 		record  record
@@ -140,7 +140,7 @@ func TestAdoptionKeepsPruneProtection(t *testing.T) {
 		"argocd.argoproj.io/tracking-id":    false,
 		"meta.helm.sh/release-name":         false,
 	} {
-		native := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{key: "x"}}}
+		native := &appsv1.DaemonSet{Annotations: map[string]string{key: "x"}}
 		removeClaims(native)
 		if _, kept := native.Annotations[key]; kept != want {
 			t.Errorf("%s: kept = %t, want %t", key, kept, want)
@@ -150,7 +150,7 @@ func TestAdoptionKeepsPruneProtection(t *testing.T) {
 
 func TestObservedGeneration(t *testing.T) {
 	daemonSet := func(generation, observed int64) *appsv1.DaemonSet {
-		return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Generation: generation}, Status: appsv1.DaemonSetStatus{ObservedGeneration: observed}}
+		return &appsv1.DaemonSet{Generation: generation, Status: appsv1.DaemonSetStatus{ObservedGeneration: observed}}
 	}
 	for name, test := range map[string]struct {
 		source, native *appsv1.DaemonSet

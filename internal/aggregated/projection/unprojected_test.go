@@ -37,7 +37,7 @@ func TestSetNotEnabled(t *testing.T) {
 			setOutcome(ds, outcome{reason: reasonSynced})
 		}, stalled},
 	} {
-		source := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+		source := &appsv1.DaemonSet{CreationTimestamp: metav1.Now()}
 		test.change(source)
 		for range 2 { // the result must be stable
 			setNotEnabled(source)

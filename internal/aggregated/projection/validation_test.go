@@ -34,7 +34,7 @@ func (r *recordedWarnings) AddWarning(_, text string) { *r = append(*r, text) }
 
 // testClusterAdmission returns a clusterAdmission whose host has the source's namespace and the objects.
 func testClusterAdmission(source *appsv1.DaemonSet, objects ...runtime.Object) (clusterAdmission, *fake.Clientset) {
-	host := fake.NewClientset(append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: source.Namespace}})...)
+	host := fake.NewClientset(append(objects, &corev1.Namespace{Name: source.Namespace})...)
 	p := &Projector{key: testKey, requestHost: host, sources: &sourceClient{}, namespaces: namespaceList{source.Namespace}}
 	return newClusterAdmission(p, authoradmission.New(nil)), host
 }
@@ -151,7 +151,7 @@ func TestNoRefusalInTerminatingNamespace(t *testing.T) {
 			if err := v.Validate(t.Context(), request, nil); err == nil {
 				t.Errorf("%s with the namespaces %q is not refused in an active namespace", request.GetOperation(), namespaces)
 			}
-			terminating := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: stored.Namespace, DeletionTimestamp: new(metav1.Now())}}
+			terminating := &corev1.Namespace{Name: stored.Namespace, DeletionTimestamp: new(metav1.Now())}
 			_, err := host.CoreV1().Namespaces().Update(t.Context(), terminating, metav1.UpdateOptions{})
 			require.NoError(t, err)
 			require.NoError(t, v.Validate(t.Context(), request, nil))
@@ -165,10 +165,9 @@ func TestOrphaningAfterADeletion(t *testing.T) {
 		source := signedSource(t, record{})
 		source.DeletionTimestamp = new(metav1.Now())
 		require.NoError(t, testKey.sign(source, record{Applied: "revision", Deletion: metav1.DeletePropagationBackground}))
-		v, host := testClusterAdmission(source, &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{
+		v, host := testClusterAdmission(source, &appsv1.DaemonSet{
 			Namespace: source.Namespace, Name: source.Name, DeletionTimestamp: copyDeleted, Finalizers: []string{"example.com/hold"},
-			Labels: map[string]string{sourceUIDLabel: string(source.UID)}, Annotations: map[string]string{revisionAnnotation: "revision"},
-		}})
+			Labels: map[string]string{sourceUIDLabel: string(source.UID)}, Annotations: map[string]string{revisionAnnotation: "revision"}})
 		var got recordedWarnings
 		require.NoError(t, v.Validate(warning.WithWarningRecorder(t.Context(), &got), deletionOf(source, metav1.DeletePropagationOrphan), nil))
 		orphaned := slices.ContainsFunc(host.Actions(), func(a clienttesting.Action) bool {

@@ -21,11 +21,11 @@ func TestRawReadShowsCause(t *testing.T) {
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusForbidden)
 		_ = json.NewEncoder(w).Encode(metav1.Status{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure, Code: http.StatusForbidden, Message: cause,
+			APIVersion: "v1", Kind: "Status", Status: metav1.StatusFailure, Code: http.StatusForbidden, Message: cause,
 		})
 	}))
 	defer host.Close()
-	r := &restore{Installation: Installation{Client: kubernetes.NewForConfigOrDie(&rest.Config{Host: host.URL})}}
+	r := &restore{Client: kubernetes.NewForConfigOrDie(&rest.Config{Host: host.URL})}
 	if err := r.checkServing(t.Context()); err == nil || !strings.Contains(err.Error(), cause) {
 		t.Errorf("got %v, want %s", err, cause)
 	}

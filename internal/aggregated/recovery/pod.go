@@ -76,12 +76,11 @@ type helperPod struct {
 // startHelper starts a pod from the template of the Deployment or the CronJob. The pod keeps the template's labels, service
 // account and volumes, so that the same NetworkPolicies and credentials apply.
 func (in Installation) startHelper(ctx context.Context, s server, template corev1.PodTemplateSpec) (*helperPod, error) {
-	pod := &corev1.Pod{Spec: *template.Spec.DeepCopy(), ObjectMeta: metav1.ObjectMeta{
+	pod := &corev1.Pod{Spec: *template.Spec.DeepCopy(),
 		GenerateName:    in.Service.Name + "-" + HelperCommand + "-",
 		Labels:          labels.Merge(template.Labels, labels.Set{helperLabel: in.Service.Name}),
 		Annotations:     template.Annotations,
-		OwnerReferences: []metav1.OwnerReference{{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: "Deployment", Name: s.deployment.Name, UID: s.deployment.UID}},
-	}}
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: appsv1.SchemeGroupVersion.String(), Kind: "Deployment", Name: s.deployment.Name, UID: s.deployment.UID}}}
 	index := slices.IndexFunc(pod.Spec.Containers, runsServer)
 	if index < 0 {
 		return nil, errors.New("the pod template has no container with the server's flags")

@@ -111,7 +111,7 @@ func (s archivedSecrets) markRestored(ctx context.Context, client corev1client.S
 		uids = append(uids, string(s.projection.UID))
 	}
 	slices.Sort(uids)
-	patch, err := json.Marshal(metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{restoredAnnotation: strings.Join(uids, " ")}}})
+	patch, err := json.Marshal(metav1.PartialObjectMetadata{Annotations: map[string]string{restoredAnnotation: strings.Join(uids, " ")}})
 	if err == nil {
 		_, err = client.Patch(ctx, service, types.MergePatchType, patch, metav1.PatchOptions{})
 	}
@@ -281,7 +281,7 @@ func (w secretWrite) apply(ctx context.Context, client corev1client.SecretInterf
 		return nil
 	}
 	if w.saveAs != "" {
-		saved := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: w.saveAs}, Data: w.present.Data}
+		saved := &corev1.Secret{Name: w.saveAs, Data: w.present.Data}
 		if _, err := client.Create(ctx, saved, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}

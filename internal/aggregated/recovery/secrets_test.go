@@ -53,14 +53,14 @@ func TestSecretPlan(t *testing.T) {
 	rotated := staged.Switched(after.Time)
 	retired := rotated.Without(first.Active().ID())
 	secrets := func(ring *keyring.Ring, projectionKey string, uid types.UID, created metav1.Time) []*corev1.Secret {
-		ca := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "pinnace-ca-web", UID: uid, CreationTimestamp: created}}
+		ca := &corev1.Secret{Name: "pinnace-ca-web", UID: uid, CreationTimestamp: created}
 		if ring != nil {
 			ca.Data, err = casecrets.Encode(*ring)
 			require.NoError(t, err)
 		}
 		return []*corev1.Secret{ca, {
-			ObjectMeta: metav1.ObjectMeta{Name: projection.Name, UID: uid, CreationTimestamp: created},
-			Immutable:  new(true), Data: map[string][]byte{"key": []byte(projectionKey)},
+			Name: projection.Name, UID: uid, CreationTimestamp: created,
+			Immutable: new(true), Data: map[string][]byte{"key": []byte(projectionKey)},
 		}}
 	}
 	for name, test := range map[string]struct {
@@ -108,7 +108,7 @@ func TestSecretPlan(t *testing.T) {
 				_, err := client.Create(ctx, secret, metav1.CreateOptions{})
 				require.NoError(t, err)
 			}
-			services := fake.NewClientset(&corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "pinnace", CreationTimestamp: test.installed}}).CoreV1().Services("")
+			services := fake.NewClientset(&corev1.Service{Name: "pinnace", CreationTimestamp: test.installed}).CoreV1().Services("")
 			if test.restoredBefore {
 				require.NoError(t, archived.markRestored(ctx, services, "pinnace"))
 			}

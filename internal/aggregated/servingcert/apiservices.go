@@ -51,7 +51,7 @@ func (c *Controller) getAPIServices(ctx context.Context) []apiregistrationv1.API
 			c.reportAPIService(ctx, name, fmt.Errorf("kube-apiserver cannot route requests to this server: create the APIService without a caBundle, which Pinnace injects: %w", err))
 		case err != nil:
 			c.reportAPIService(ctx, name, err)
-			out = append(out, apiregistrationv1.APIService{ObjectMeta: metav1.ObjectMeta{Name: name}})
+			out = append(out, apiregistrationv1.APIService{Name: name})
 		case !c.refersToService(service.Spec.Service):
 			c.reportAPIService(ctx, name, errors.New("spec.service does not refer to this server's Service: kube-apiserver routes requests elsewhere, and the caBundle is not updated"))
 		default:

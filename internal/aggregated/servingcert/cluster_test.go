@@ -90,7 +90,7 @@ func install(t *testing.T, cluster *kube.Cluster, name string) *installation {
 	require.NoError(t, err)
 	i.admin, err = kubernetes.NewForConfig(i.adminConfig)
 	require.NoError(t, err)
-	_, err = i.admin.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	_, err = i.admin.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{Name: name}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	everything, err := dynamic.NewForConfig(i.adminConfig)
 	require.NoError(t, err)
@@ -128,13 +128,13 @@ func (r switchableTransport) RoundTrip(request *http.Request) (*http.Response, e
 // allowSecret and allowAPIServices grant exactly the permissions that the package comment lists.
 func (i *installation) allowSecret(t *testing.T) {
 	t.Helper()
-	role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "pinnace"}, Rules: []rbacv1.PolicyRule{{
+	role := &rbacv1.Role{Name: "pinnace", Rules: []rbacv1.PolicyRule{{
 		APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{i.config.Name}, Verbs: []string{"get", "create", "update", "patch", "watch"},
 	}}}
 	_, err := i.admin.RbacV1().Roles(i.config.Namespace).Create(t.Context(), role, metav1.CreateOptions{})
 	require.NoError(t, err)
 	_, err = i.admin.RbacV1().RoleBindings(i.config.Namespace).Create(t.Context(), &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "pinnace"}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "pinnace"},
+		Name: "pinnace", RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "pinnace"},
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: i.user}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
@@ -146,13 +146,13 @@ func (i *installation) allowSecret(t *testing.T) {
 
 func (i *installation) allowAPIServices(t *testing.T) {
 	t.Helper()
-	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: i.user}, Rules: []rbacv1.PolicyRule{{
+	role := &rbacv1.ClusterRole{Name: i.user, Rules: []rbacv1.PolicyRule{{
 		APIGroups: []string{"apiregistration.k8s.io"}, Resources: []string{"apiservices"}, ResourceNames: i.config.APIServices, Verbs: []string{"get", "patch", "watch"},
 	}}}
 	_, err := i.admin.RbacV1().ClusterRoles().Create(t.Context(), role, metav1.CreateOptions{})
 	require.NoError(t, err)
 	_, err = i.admin.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: i.user}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: i.user},
+		Name: i.user, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: i.user},
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: i.user}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)

@@ -21,7 +21,6 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/component-base/metrics"
 	"k8s.io/klog/v2"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -128,7 +127,7 @@ func testEdited(t *testing.T, i *installation) {
 
 	// The certificate in an immutable Secret is used until it expires.
 	edited = i.secret(t)
-	edited.Immutable = ptr.To(true)
+	edited.Immutable = new(true)
 	_, err = i.admin.CoreV1().Secrets(edited.Namespace).Update(t.Context(), edited, metav1.UpdateOptions{})
 	require.NoError(t, err)
 	i.clock.Step(61 * day)

@@ -153,7 +153,7 @@ func testThroughAggregator(t *testing.T, i *installation) {
 	address, _ := listener.Addr().(*net.TCPAddr)
 	i.register(t, address.Port)
 	_, err := i.admin.CoreV1().Services(i.config.Namespace).Create(t.Context(), &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Name: "pinnace"}, Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "localhost"},
+		Name: "pinnace", Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "localhost"},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
 

@@ -149,8 +149,7 @@ func (c *Catalog) decodeIfMentions(ctx context.Context, resource schema.GroupRes
 	if err := unmarshal(data, &u.Object); err != nil {
 		return nil, err
 	}
-	return &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{
+	return &metav1.PartialObjectMetadata{
 		Namespace: u.GetNamespace(), Name: u.GetName(), UID: u.GetUID(),
-		DeletionTimestamp: u.GetDeletionTimestamp(), Finalizers: u.GetFinalizers(), OwnerReferences: u.GetOwnerReferences(),
-	}}, nil
+		DeletionTimestamp: u.GetDeletionTimestamp(), Finalizers: u.GetFinalizers(), OwnerReferences: u.GetOwnerReferences()}, nil
 }

@@ -91,14 +91,13 @@ func TestMediaTypesAgree(t *testing.T) {
 		"structs": {pod(corev1.PodSpec{Tolerations: make([]corev1.Toleration, entries)}), entries},
 		"strings": {pod(corev1.PodSpec{Containers: []corev1.Container{{Args: make([]string, entries)}}}), entries},
 		"numbers": {pod(corev1.PodSpec{SecurityContext: &corev1.PodSecurityContext{SupplementalGroups: make([]int64, entries)}}), entries},
-		"a map":   {&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Labels: labels}}, entries},
+		"a map":   {&corev1.Secret{Labels: labels}, entries},
 		"a list in a map": {&certificatesv1.CertificateSigningRequest{Spec: certificatesv1.CertificateSigningRequestSpec{
 			Extra: map[string]certificatesv1.ExtraValue{"a": slices.Repeat([]string{"text"}, entries)},
 		}}, entries},
 		"embedded JSON": {&appsv1.ControllerRevision{Data: runtime.RawExtension{Raw: []byte(`{"a":` + list + `}`)}}, entries},
-		"managedFields": {&corev1.Secret{ObjectMeta: metav1.ObjectMeta{
-			ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(`{"a":` + list + `}`)}},
-		}}, entries},
+		"managedFields": {&corev1.Secret{
+			ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(`{"a":` + list + `}`)}}}, entries},
 		"text that looks like JSON":      {&corev1.ConfigMap{Data: map[string]string{"a": list}}, 0},
 		"bytes that look like a message": {&corev1.Secret{Data: map[string][]byte{"a": []byte(strings.Repeat("\x0a\x00", entries))}}, 0},
 	} {
@@ -124,7 +123,7 @@ func TestEveryKindCanBeFollowed(t *testing.T) {
 	followed := 0
 	for _, kinds := range counter.schemes {
 		for kind, goType := range kinds.AllKnownTypes() {
-			object, ok := reflect.New(goType).Interface().(interface{ Marshal() ([]byte, error) })
+			object, ok := reflect.TypeAssert[interface{ Marshal() ([]byte, error) }](reflect.New(goType))
 			if !ok || kind.Version == runtime.APIVersionInternal {
 				continue
 			}
@@ -198,8 +197,8 @@ func TestDamagedDocuments(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	asJSON, _, asCBOR, asProtobuf := encodings(t, &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "a", Labels: map[string]string{"a": "b"}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Args: []string{"a", `"`}}}},
+		Name: "a", Labels: map[string]string{"a": "b"},
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Args: []string{"a", `"`}}}},
 	})
 	for _, document := range [][]byte{asJSON, append([]byte(cborPrefix), asCBOR...), asProtobuf} {
 		for range 5000 {

@@ -26,8 +26,8 @@ func TestItemsInKeys(t *testing.T) {
 	escaped := strings.ReplaceAll(list, ",", `\u002c`)
 	managed := func(fields string) runtime.Object {
 		return &corev1.Secret{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-			ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(fields)}}},
+			APIVersion: "v1", Kind: "Secret",
+			ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(fields)}},
 		}
 	}
 	fromYAML := func(document string) Count {

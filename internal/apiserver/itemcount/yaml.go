@@ -82,7 +82,7 @@ func (w *yamlWalker) walk(node *yaml.Node) subtree {
 	if node.Kind == yaml.AliasNode {
 		return w.anchors[node.Alias] // empty if the anchor contains the alias, which the decoder refuses
 	}
-	sum := subtree{Count: Count{Bytes: int64(len(node.Value))}, nodes: 1, asKey: keyItems([]byte(node.Value))}
+	sum := subtree{Bytes: int64(len(node.Value)), nodes: 1, asKey: keyItems([]byte(node.Value))}
 	if node.Style&yaml.TaggedStyle != 0 { // !!binary can spell any key
 		sum.asKey = int64(len(node.Value))
 	}

@@ -129,7 +129,7 @@ func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, me
 	}
 	out := bufio.NewWriterSize(w, chunkSize)
 	kind := obj.GetObjectKind().GroupVersionKind()
-	envelope := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind}}
+	envelope := runtime.Unknown{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind}
 	_, err = envelope.MarshalToWriter(out, size, func(out io.Writer) (int, error) {
 		if _, err := out.Write(start); err != nil {
 			return 0, err

@@ -152,8 +152,8 @@ func (e protobufEvents) Encode(obj runtime.Object, w io.Writer) error {
 	if cacheable {
 		if encoded := e.cache.load(key); encoded != nil {
 			envelope := runtime.Unknown{
-				TypeMeta: runtime.TypeMeta{APIVersion: e.version.String(), Kind: reflect.TypeOf(obj).Elem().Name()},
-				Raw:      encoded,
+				APIVersion: e.version.String(), Kind: reflect.TypeOf(obj).Elem().Name(),
+				Raw: encoded,
 			}
 			all := make([]byte, len(prefix)+envelope.Size())
 			if _, err := envelope.MarshalTo(all[copy(all, prefix):]); err != nil {

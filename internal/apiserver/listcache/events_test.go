@@ -41,7 +41,7 @@ func TestEventsMatchUpstream(t *testing.T) {
 	objects := []runtime.Object{
 		// The objects of an ERROR event and of a BOOKMARK event.
 		&metav1.Status{Status: metav1.StatusFailure, Message: "<gone>", Code: 410},
-		&appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "7"}},
+		&appsv1.DaemonSet{ResourceVersion: "7"},
 	}
 	for seed := range int64(100) {
 		for i := range random(t, seed, &appsv1.DaemonSetList{}).(*appsv1.DaemonSetList).Items {

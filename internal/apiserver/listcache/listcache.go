@@ -96,12 +96,10 @@ func (c *cache) key(object runtime.Object) (key, bool) {
 		return key{}, false
 	}
 	return key{
-		identity: identity{
-			uid:           unsafe.StringData(string(accessor.GetUID())),
-			kind:          kind,
-			annotations:   int32(len(accessor.GetAnnotations())),
-			managedFields: int32(len(accessor.GetManagedFields())),
-		},
+		uid:             unsafe.StringData(string(accessor.GetUID())),
+		kind:            kind,
+		annotations:     int32(len(accessor.GetAnnotations())),
+		managedFields:   int32(len(accessor.GetManagedFields())),
 		resourceVersion: accessor.GetResourceVersion(),
 	}, true
 }

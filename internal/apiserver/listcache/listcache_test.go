@@ -115,9 +115,9 @@ func TestListsMatchUpstream(t *testing.T) {
 
 // daemonSetList returns a list with one DaemonSet per image.
 func daemonSetList(images ...string) *appsv1.DaemonSetList {
-	list := &appsv1.DaemonSetList{ListMeta: metav1.ListMeta{ResourceVersion: "9"}, Items: []appsv1.DaemonSet{}}
+	list := &appsv1.DaemonSetList{ResourceVersion: "9", Items: []appsv1.DaemonSet{}}
 	for i, image := range images {
-		set := appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(i), UID: types.UID(fmt.Sprint("uid-", i)), ResourceVersion: "1"}}
+		set := appsv1.DaemonSet{Name: fmt.Sprint(i), UID: types.UID(fmt.Sprint("uid-", i)), ResourceVersion: "1"}
 		set.Labels = map[string]string{"image": image}
 		list.Items = append(list.Items, set)
 	}
@@ -171,7 +171,7 @@ func TestListsWithoutItems(t *testing.T) {
 }
 
 func newEntry(size int) entry {
-	return entry{key{identity: identity{uid: new(byte)}}, make([]byte, size-overhead)}
+	return entry{key{uid: new(byte)}, make([]byte, size-overhead)}
 }
 
 func TestTheCacheHasALimit(t *testing.T) {

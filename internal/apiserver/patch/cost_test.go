@@ -28,7 +28,7 @@ import (
 )
 
 func newDaemonSet(variables int) *appsv1.DaemonSet {
-	d := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "1"}}
+	d := &appsv1.DaemonSet{Name: "x", UID: "1"}
 	container := corev1.Container{Name: "c"}
 	for i := range variables {
 		container.Env = append(container.Env, corev1.EnvVar{Name: fmt.Sprintf("old%d", i)})
@@ -56,7 +56,7 @@ func sets() patch.Sets {
 }
 
 func namespaceWithFinalizers(finalizers int) *corev1.Namespace {
-	n := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "1"}}
+	n := &corev1.Namespace{Name: "x", UID: "1"}
 	for i := range finalizers {
 		n.Spec.Finalizers = append(n.Spec.Finalizers, corev1.FinalizerName(fmt.Sprintf("old%d", i)))
 	}
@@ -271,7 +271,7 @@ func TestSetsOf(t *testing.T) {
 		"mergedMap": {strategy: "merge", key: "name"},
 		"both":      {listType: "atomic", strategy: "merge"},
 	} {
-		properties[name] = spec.Schema{VendorExtensible: spec.VendorExtensible{Extensions: extensions}}
+		properties[name] = spec.Schema{Extensions: extensions}
 	}
 	got := patch.SetsOf(map[string]common.OpenAPIDefinition{"x": {Schema: spec.Schema{SchemaProps: spec.SchemaProps{Properties: properties}}}})
 	if diff := cmp.Diff(patch.Sets{"set": true, "merged": true}, got); diff != "" {

@@ -53,8 +53,8 @@ type fixture struct {
 
 func limits(value string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "limits", Labels: map[string]string{"a": "b"}},
-		Data:       map[string]string{"max": value},
+		Namespace: "team", Name: "limits", Labels: map[string]string{"a": "b"},
+		Data: map[string]string{"max": value},
 	}
 }
 

@@ -34,7 +34,7 @@ func TestListsStartTogether(t *testing.T) {
 			"other":           {"ConfigMap", "pods", "paramRef: {name: unread}"},
 			"other-objects":   {"ConfigMap", "*", "paramRef: {name: unread}, matchResources: {namespaceSelector: {}, objectSelector: {matchLabels: {c: d}}}"},
 		} {
-			policy := &validating.Policy{ObjectMeta: metav1.ObjectMeta{Name: name}}
+			policy := &validating.Policy{Name: name}
 			binding := &validating.PolicyBinding{ObjectMeta: policy.ObjectMeta}
 			require.NoError(t, yaml.UnmarshalStrict([]byte(`{paramKind: {apiVersion: v1, kind: `+test.kind+`},
 				matchConstraints: {namespaceSelector: {}, objectSelector: {},

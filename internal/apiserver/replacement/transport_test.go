@@ -41,7 +41,7 @@ func (e echoWebhook) ResolveEndpoint(string, string, int32) (*url.URL, error) {
 }
 
 func (echoWebhook) ClientConfigFor(string) (*rest.Config, error) {
-	return &rest.Config{TLSClientConfig: rest.TLSClientConfig{Insecure: true}}, nil
+	return &rest.Config{Insecure: true}, nil
 }
 
 func (e echoWebhook) ClientConfigForService(string, string, int) (*rest.Config, error) {

@@ -81,7 +81,7 @@ func newFormat(t testing.TB) *Format {
 }
 
 func pod(version int) *examplev1.Pod {
-	return &examplev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "p", ResourceVersion: strconv.Itoa(version), CreationTimestamp: metav1.Unix(int64(version), 0)}}
+	return &examplev1.Pod{Name: "p", ResourceVersion: strconv.Itoa(version), CreationTimestamp: metav1.Unix(int64(version), 0)}
 }
 
 type watchParams struct {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/storage"
@@ -23,7 +22,7 @@ type sharingStorage struct {
 }
 
 func (s sharingStorage) GetList(_ context.Context, _ string, _ storage.ListOptions, out runtime.Object) error {
-	out.(*corev1.PodList).Items = []corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Labels: s.labels}}}
+	out.(*corev1.PodList).Items = []corev1.Pod{{Labels: s.labels}}
 	return nil
 }
 

@@ -13,7 +13,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -58,7 +57,7 @@ func TestCSRWatchesInBurst(t *testing.T) {
 	create := func(name, signer string) {
 		key, err := store.KeyFunc(ctx, name)
 		require.NoError(t, err)
-		csr := &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		csr := &certificatesv1.CertificateSigningRequest{Name: name}
 		csr.Spec.SignerName = signer
 		require.NoError(t, store.Storage.Create(ctx, key, csr, nil, 0, false))
 	}

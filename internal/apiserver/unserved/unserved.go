@@ -77,8 +77,8 @@ func (u *Responder) respond(w http.ResponseWriter, r *http.Request) bool {
 	}
 	if u.config.EmptyLists && missing.listedByKubectl && info.Verb == "list" {
 		responsewriters.WriteRawJSON(http.StatusOK, metav1.List{
-			TypeMeta: metav1.TypeMeta{APIVersion: version.String(), Kind: missing.name + "List"},
-			Items:    []runtime.RawExtension{},
+			APIVersion: version.String(), Kind: missing.name + "List",
+			Items: []runtime.RawExtension{},
 		}, w)
 		return true
 	}

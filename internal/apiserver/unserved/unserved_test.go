@@ -22,7 +22,7 @@ import (
 func TestResponses(t *testing.T) {
 	const crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 	const generic = "404 page not found"
-	apps := scheme.Served{As: appsv1.SchemeGroupVersion, Group: resource.Group{Resources: []resource.Resource{{Plural: "daemonsets"}}}}
+	apps := scheme.Served{As: appsv1.SchemeGroupVersion, Resources: []resource.Resource{{Plural: "daemonsets"}}}
 	responder := New(Config{Serializer: clientscheme.Codecs, Served: []scheme.Served{apps}, EmptyLists: true})
 	handler := filters.WithRequestInfo(responder.WrapNotFound(http.NotFoundHandler()),
 		&request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")})

@@ -74,7 +74,7 @@ func AddressOf(config *rest.Config) (Address, error) {
 func (a Address) Config() *rest.Config {
 	return &rest.Config{
 		Host: a.URL, Proxy: a.proxy(),
-		TLSClientConfig: rest.TLSClientConfig{ServerName: a.Name, CAData: []byte(a.Roots)},
+		ServerName: a.Name, CAData: []byte(a.Roots),
 	}
 }
 

@@ -71,8 +71,8 @@ func (c *Client) CreateBootstrapToken(ctx context.Context, ttl time.Duration) (s
 	}
 	id, private, _ := strings.Cut(token, ".")
 	secret, err := secrets.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: bootstraputil.BootstrapTokenSecretName(id)},
-		Type:       bootstrapapi.SecretTypeBootstrapToken,
+		Name: bootstraputil.BootstrapTokenSecretName(id),
+		Type: bootstrapapi.SecretTypeBootstrapToken,
 		StringData: map[string]string{
 			bootstrapapi.BootstrapTokenIDKey:               id,
 			bootstrapapi.BootstrapTokenSecretKey:           private,

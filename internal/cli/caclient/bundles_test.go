@@ -11,7 +11,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -23,8 +22,8 @@ func TestBundlesRoots(t *testing.T) {
 		ca, err := servercerts.NewCA(servercerts.CertificateConfig{Name: root, NotAfter: time.Now().Add(time.Hour)})
 		require.NoError(t, err)
 		return certificatesv1.ClusterTrustBundle{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
-			Spec:       certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(ca.CertPEM) + trailer},
+			Name: name,
+			Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(ca.CertPEM) + trailer},
 		}
 	}
 	list := certificatesv1.ClusterTrustBundleList{Items: []certificatesv1.ClusterTrustBundle{

@@ -148,7 +148,7 @@ func TestFilter(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	record := &pkiv1alpha1.IssuedCertificate{
-		ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(now.Add(-2 * time.Hour))},
+		CreationTimestamp: metav1.NewTime(now.Add(-2 * time.Hour)),
 		Spec: pkiv1alpha1.IssuedCertificateSpec{
 			SignerName: "example.com/a", Requester: "ada", Subject: "CN=Web", SubjectAltNames: []string{"DNS:www.test"}, NotAfter: metav1.NewTime(now.Add(2 * time.Hour)),
 		},

@@ -33,7 +33,7 @@ func Revoke(ctx context.Context, pki pkiclient.Interface, spec pkiv1alpha1.Certi
 	}
 	name := cmp.Or(status.ErrStatus.Details, &metav1.StatusDetails{}).Name
 	if revocation, err = pki.CertificateRevocations().Get(ctx, name, metav1.GetOptions{}); err != nil {
-		revocation = &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		revocation = &pkiv1alpha1.CertificateRevocation{Name: name}
 	}
 	return revocation, false, nil
 }

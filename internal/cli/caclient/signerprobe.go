@@ -35,7 +35,7 @@ func (p *signerProbe) update(ctx context.Context, g *Group, request *certificate
 		return
 	}
 	issuance := &pkiv1alpha1.CertificateIssuance{
-		ObjectMeta: metav1.ObjectMeta{Name: request.Name},
+		Name: request.Name,
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
 			Request: request.Spec.Request, SignerName: request.Spec.SignerName, Usages: request.Spec.Usages, ExpirationSeconds: request.Spec.ExpirationSeconds,
 		},

@@ -20,9 +20,8 @@ func TestScheduledBackups(t *testing.T) {
 		return metav1.ObjectMeta{Namespace: "pinnace-system", Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))}
 	}
 	schedule := &batchv1.CronJob{ObjectMeta: meta("pinnace-backup", 0)}
-	schedule.Spec.JobTemplate.Spec.Template.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{
-		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "backups"},
-	}}}
+	schedule.Spec.JobTemplate.Spec.Template.Spec.Volumes = []corev1.Volume{{
+		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "backups"}}}
 	suspended := schedule.DeepCopy()
 	suspended.Spec.Suspend = new(true)
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: meta("backups", 0)}

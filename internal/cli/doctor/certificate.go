@@ -249,8 +249,7 @@ func (insp *inspection) handshake(ctx context.Context, host string, s *apiServic
 	dialer := tls.Dialer{Config: &tls.Config{RootCAs: roots, ServerName: insp.serverName(), MinVersion: tls.VersionTLS12}}
 	connection, err := dialer.DialContext(ctx, "tcp", address)
 	from := "at " + address
-	var refused *tls.CertificateVerificationError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return refused.UnverifiedCertificates, from, nil
 	}
 	if err != nil {

@@ -149,8 +149,8 @@ func (tc *testCluster) addReadyPod(t *testing.T) {
 	t.Helper()
 	pods := tc.client.CoreV1().Pods("pinnace-system")
 	pod, err := pods.Create(t.Context(), &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "pinnace", Labels: map[string]string{"app.kubernetes.io/name": "pinnace"}},
-		Spec:       corev1.PodSpec{ServiceAccountName: "pinnace", Containers: []corev1.Container{{Name: "pinnace", Image: "pinnace"}}},
+		Name: "pinnace", Labels: map[string]string{"app.kubernetes.io/name": "pinnace"},
+		Spec: corev1.PodSpec{ServiceAccountName: "pinnace", Containers: []corev1.Container{{Name: "pinnace", Image: "pinnace"}}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	t.Cleanup(func() {
@@ -250,12 +250,12 @@ func (tc *testCluster) testRenamed(t *testing.T) {
 
 func (tc *testCluster) grant(t *testing.T, user string, rules ...rbacv1.PolicyRule) {
 	t.Helper()
-	_, err := tc.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: user}, Rules: rules}, metav1.CreateOptions{})
+	_, err := tc.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{Name: user, Rules: rules}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	_, err = tc.client.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: user},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: user},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
+		Name:     user,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: user},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
 }
@@ -269,12 +269,12 @@ func (tc *testCluster) testNative(t *testing.T) {
 		`(?s).*`,
 		`ok       kinds         certificates\.k8s\.io/v1 does not serve PodCertificateRequest, and no pod uses them`,
 	}, `\n`)+`\n$`)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "user"}, Spec: corev1.PodSpec{
+	pod := &corev1.Pod{Name: "user", Spec: corev1.PodSpec{
 		Containers: []corev1.Container{{Name: "main", Image: "none.example/main"}},
-		Volumes: []corev1.Volume{{Name: "identity", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{
+		Volumes: []corev1.Volume{{Name: "identity", Projected: &corev1.ProjectedVolumeSource{Sources: []corev1.VolumeProjection{
 			{PodCertificate: &corev1.PodCertificateProjection{SignerName: "signer.example/one", KeyType: "ED25519", CredentialBundlePath: "credentials.pem"}},
 			{ClusterTrustBundle: &corev1.ClusterTrustBundleProjection{Name: new("roots"), Path: "roots.pem"}},
-		}}}}},
+		}}}},
 	}}
 	_, err := tc.client.CoreV1().Pods("default").Create(t.Context(), pod, metav1.CreateOptions{})
 	require.NoError(t, err)

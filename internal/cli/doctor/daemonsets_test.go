@@ -20,8 +20,8 @@ func TestUnansweredChange(t *testing.T) {
 		0:         "ok",
 		time.Hour: "problem DaemonSet agents/agent is not projected: its last change has waited for 1h",
 	} {
-		source := appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "agents", Name: "agent",
-			Annotations: map[string]string{"projection.pinnace.dev/record": "signature {}"}}}
+		source := appsv1.DaemonSet{Namespace: "agents", Name: "agent",
+			Annotations: map[string]string{"projection.pinnace.dev/record": "signature {}"}}
 		source.Status.Conditions = []appsv1.DaemonSetCondition{{Type: "Projected", Status: corev1.ConditionTrue}, {
 			Type: "Ready", Status: corev1.ConditionFalse, Reason: "Pending", Message: "Any text.",
 			LastTransitionTime: metav1.NewTime(time.Now().Add(-age - 5*time.Second)),

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/pinnace-io/pinnace/internal/cli/doctor"
@@ -66,9 +65,8 @@ problem pinnace-etcd-2 is waiting to join → .*`,
 	} {
 		var pods []runtime.Object
 		for n, status := range test.pods {
-			pods = append(pods, &corev1.Pod{Status: status, ObjectMeta: metav1.ObjectMeta{
-				Namespace: "pinnace-system", Name: fmt.Sprint("pinnace-etcd-", n), Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"},
-			}})
+			pods = append(pods, &corev1.Pod{Status: status,
+				Namespace: "pinnace-system", Name: fmt.Sprint("pinnace-etcd-", n), Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"}})
 		}
 		report := newFakeCluster([]any{availableAPIService("certificates.pinnace.dev")}, map[string]any{
 			"/api/v1/namespaces/pinnace-system/pods/pinnace-etcd-1/log?container=prepare&tailLines=1": &doctor.Response{

@@ -41,14 +41,14 @@ func TestEtcdCertificates(t *testing.T) {
 		"expiring":                     {short, short, 0, time.Minute, `warning +etcd-tls .* expire on`},
 	} {
 		pod := etcdPod(0, "")
-		pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "pinnace-etcd-server"}}}}
+		pod.Spec.Volumes = []corev1.Volume{{Secret: &corev1.SecretVolumeSource{SecretName: "pinnace-etcd-server"}}}
 		running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(time.Now().Add(-test.podAge))}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "etcd", State: corev1.ContainerState{Running: running}}}
 		objects := []runtime.Object{pod}
 		written := []metav1.ManagedFieldsEntry{{Time: new(metav1.NewTime(time.Now().Add(-test.secretAge)))}}
 		for name, data := range map[string]map[string][]byte{"pinnace-etcd-server": test.server, "pinnace-etcd-client": test.client} {
 			if data != nil {
-				objects = append(objects, &corev1.Secret{Data: data, ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: name, ManagedFields: written}})
+				objects = append(objects, &corev1.Secret{Data: data, Namespace: pod.Namespace, Name: name, ManagedFields: written})
 			}
 		}
 		if got := reportOn(t, objects...); !regexp.MustCompile(test.want).MatchString(got) {

@@ -124,8 +124,8 @@ func since(ago time.Duration, apiService any) any {
 // serverPod returns a Pinnace pod that has been ready for the given duration. Zero means not ready.
 func serverPod(ready time.Duration, args ...string) *corev1.Pod {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "pinnace-system", Name: "pinnace-0", Labels: map[string]string{"a": "b"}},
-		Spec:       corev1.PodSpec{ServiceAccountName: "custom", Containers: []corev1.Container{{Args: append([]string{"aggregated"}, args...)}}},
+		Namespace: "pinnace-system", Name: "pinnace-0", Labels: map[string]string{"a": "b"},
+		Spec: corev1.PodSpec{ServiceAccountName: "custom", Containers: []corev1.Container{{Args: append([]string{"aggregated"}, args...)}}},
 	}
 	if ready > 0 {
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(time.Now().Add(-ready))}}
@@ -141,13 +141,13 @@ func autoManaged(apiService any, value string) any {
 
 func authenticationConfigMap(names string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "extension-apiserver-authentication"},
-		Data:       map[string]string{"requestheader-client-ca-file": "some", "requestheader-allowed-names": names},
+		Namespace: "kube-system", Name: "extension-apiserver-authentication",
+		Data: map[string]string{"requestheader-client-ca-file": "some", "requestheader-allowed-names": names},
 	}
 }
 
 func service(spec corev1.ServiceSpec) *corev1.Service {
-	return &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "pinnace-system", Name: "pinnace"}, Spec: spec}
+	return &corev1.Service{Namespace: "pinnace-system", Name: "pinnace", Spec: spec}
 }
 
 func TestExamine(t *testing.T) {
@@ -385,7 +385,7 @@ func TestCertificateInTheCluster(t *testing.T) {
 	wrong, err := p.ca.IssueServing(other)
 	require.NoError(t, err)
 	secret := func(pair servercerts.KeyPair) *corev1.Secret {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "pinnace-system", Name: "pinnace-serving"}, Data: map[string][]byte{"tls.crt": pair.CertPEM}}
+		return &corev1.Secret{Namespace: "pinnace-system", Name: "pinnace-serving", Data: map[string][]byte{"tls.crt": pair.CertPEM}}
 	}
 	inside := service(corev1.ServiceSpec{Type: corev1.ServiceTypeClusterIP, ClusterIP: "127.0.0.1"})
 	outside := service(corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "127.0.0.1"})
@@ -395,9 +395,8 @@ func TestCertificateInTheCluster(t *testing.T) {
 	provided.Name = "provided"
 	mounting := serverPod(0, "--tls-cert-file=/tls/tls.crt")
 	mounting.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "tls", MountPath: "/tls"}}
-	mounting.Spec.Volumes = []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{
-		Secret: &corev1.SecretVolumeSource{SecretName: "provided"},
-	}}}
+	mounting.Spec.Volumes = []corev1.Volume{{Name: "tls",
+		Secret: &corev1.SecretVolumeSource{SecretName: "provided"}}}
 	for name, test := range map[string]struct {
 		objects []runtime.Object
 		want    string

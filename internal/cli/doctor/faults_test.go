@@ -21,7 +21,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -62,7 +61,7 @@ func (p *fakeServer) groups() []string {
 }
 
 func (p *fakeServer) target() target {
-	return target{Config: doctor.Config{Service: types.NamespacedName{Namespace: p.name, Name: "pinnace"}, GroupSuffix: p.name + ".example"}}
+	return target{Service: types.NamespacedName{Namespace: p.name, Name: "pinnace"}, GroupSuffix: p.name + ".example"}
 }
 
 // serve starts an HTTPS server that returns an empty discovery document for every path.
@@ -113,7 +112,7 @@ func (tc *testCluster) register(t *testing.T, p *fakeServer, group, version stri
 func status(code int, message string) func(http.ResponseWriter, *http.Request) bool {
 	return func(w http.ResponseWriter, _ *http.Request) bool {
 		w.WriteHeader(code)
-		_ = json.NewEncoder(w).Encode(metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Message: message, Code: int32(code)})
+		_ = json.NewEncoder(w).Encode(metav1.Status{Kind: "Status", APIVersion: "v1", Status: metav1.StatusFailure, Message: message, Code: int32(code)})
 		return true
 	}
 }
@@ -290,7 +289,7 @@ func (tc *testCluster) testStorage(t *testing.T) {
 	_, err := server.Start(t.Context())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Stop(context.WithoutCancel(t.Context()))) })
-	q := target{Config: doctor.Config{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}}
+	q := target{Service: types.NamespacedName{Namespace: "storage", Name: "pinnace"}, Timeout: 5 * time.Second}
 	tc.expect(t, q, `\nok       storage `)
 	require.NoError(t, etcd.Stop(t.Context()))
 

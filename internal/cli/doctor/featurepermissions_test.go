@@ -18,10 +18,9 @@ func TestFeaturePermissions(t *testing.T) {
 		"--daemonset-namespaces=a,$(LITERAL)", "--daemonset-namespaces", "c,gone,$(FROM_CONFIGMAP)")
 	pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "LITERAL", Value: "b"}, {Name: "FROM_CONFIGMAP", ValueFrom: &corev1.EnvVarSource{}}}
 	pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "signers", MountPath: "/etc/signers"}}
-	pod.Spec.Volumes = []corev1.Volume{{Name: "signers", VolumeSource: corev1.VolumeSource{
-		ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "config"}},
-	}}}
-	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: "config"}}
+	pod.Spec.Volumes = []corev1.Volume{{Name: "signers",
+		ConfigMap: &corev1.ConfigMapVolumeSource{Name: "config"}}}
+	config := &corev1.ConfigMap{Namespace: pod.Namespace, Name: "config"}
 	config.Data = map[string]string{"signers.yaml": `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
@@ -60,7 +59,7 @@ podSigners: [{signerName: example.com/pods, authority: pods, trustDomain: exampl
 		cluster := newFakeCluster([]any{remoteAPIService("apps.pinnace.dev", "False", "MissingEndpoints", "")}, nil,
 			service(corev1.ServiceSpec{Selector: pod.Labels}), pod, helper, rolledBack, config)
 		for _, name := range []string{"a", "b", "c"} {
-			cluster.objects = append(cluster.objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+			cluster.objects = append(cluster.objects, &corev1.Namespace{Name: name})
 		}
 		cluster.forbidden = forbidden
 		got := strings.ReplaceAll(cluster.report(t), "  permissions   service account pinnace-system:custom may not", "")

@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/internal/testing/kube"
@@ -86,8 +85,8 @@ func TestTakeover(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cluster := newFakeCluster([]any{remoteAPIService(test.group, "False", "MissingEndpoints", "")}, nil, &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "manager", Labels: map[string]string{"component": "kube-controller-manager", "tier": "control-plane"}},
-				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Command: strings.Fields("kube-controller-manager " + test.flags)}}},
+				Namespace: "kube-system", Name: "manager", Labels: map[string]string{"component": "kube-controller-manager", "tier": "control-plane"},
+				Spec: corev1.PodSpec{Containers: []corev1.Container{{Command: strings.Fields("kube-controller-manager " + test.flags)}}},
 			})
 			if diff := cmp.Diff(test.want, findingOf(cluster.report(t), "takeover")); diff != "" {
 				t.Errorf("finding (-want +got):\n%s", diff)

@@ -30,7 +30,7 @@ func signingCluster(group string, objects ...runtime.Object) *fakeCluster {
 	pod, pki := serverPod(time.Hour), availableAPIService("pki.pinnace.dev")
 	pki.(map[string]any)["spec"].(map[string]any)["version"] = "v1alpha1"
 	authorities := pkiv1alpha1.CertificateAuthorityList{Items: []pkiv1alpha1.CertificateAuthority{{
-		ObjectMeta: metav1.ObjectMeta{Name: "ca"},
+		Name: "ca",
 		Status: pkiv1alpha1.CertificateAuthorityStatus{
 			SignerNames:       []string{"example.com/*", "example.com/private", "example.org/*", "kubernetes.io/kube-apiserver-client"},
 			NativeSignerNames: []string{"example.com/*"},
@@ -105,7 +105,7 @@ func TestNativeCSRs(t *testing.T) {
 		"approved": {objects: []runtime.Object{csr("a", "example.com/web", old, approved)}, want: unsigned + readLog},
 		"approved, with an Event": {
 			objects: []runtime.Object{csr("a", "example.com/web", old, approved), &corev1.Event{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "a"}, Type: corev1.EventTypeWarning, Reason: "SigningFailed", Message: "the CA\nhas expired",
+				Namespace: "default", Name: "a", Type: corev1.EventTypeWarning, Reason: "SigningFailed", Message: "the CA\nhas expired",
 			}},
 			want: unsigned + `; the last warning is "SigningFailed: the CA\nhas expired"` + readLog,
 		},

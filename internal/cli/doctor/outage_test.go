@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/pinnace-io/pinnace/internal/cli/doctor"
@@ -24,9 +23,8 @@ func TestOutageCauses(t *testing.T) {
 	unready := serverPod(0)
 	unready.Status.Phase = corev1.PodRunning
 	member := func(name string, status corev1.PodStatus) *corev1.Pod {
-		return &corev1.Pod{Status: status, ObjectMeta: metav1.ObjectMeta{
-			Namespace: "pinnace-system", Name: "pinnace-etcd-" + name, Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"},
-		}}
+		return &corev1.Pod{Status: status,
+			Namespace: "pinnace-system", Name: "pinnace-etcd-" + name, Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"}}
 	}
 	const noPod = "no pod behind Service pinnace-system/pinnace is ready"
 	for name, test := range map[string]struct {

@@ -17,9 +17,8 @@ import (
 )
 
 func etcdPod(n int, node string) *corev1.Pod {
-	return &corev1.Pod{Spec: corev1.PodSpec{NodeName: node}, ObjectMeta: metav1.ObjectMeta{
-		Namespace: "pinnace-system", Name: fmt.Sprint("pinnace-etcd-", n), Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"},
-	}}
+	return &corev1.Pod{Spec: corev1.PodSpec{NodeName: node},
+		Namespace: "pinnace-system", Name: fmt.Sprint("pinnace-etcd-", n), Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"}}
 }
 
 func reportOn(t *testing.T, objects ...runtime.Object) string {
@@ -42,7 +41,7 @@ func TestPlacement(t *testing.T) {
 	} {
 		objects := []runtime.Object{service(corev1.ServiceSpec{Selector: serverPod(0).Labels})}
 		for node, zone := range map[string]string{"a1": "a", "a2": "a", "b1": "b", "c1": "c", "x": "", "y": ""} {
-			objects = append(objects, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node, Labels: map[string]string{corev1.LabelTopologyZone: zone}}})
+			objects = append(objects, &corev1.Node{Name: node, Labels: map[string]string{corev1.LabelTopologyZone: zone}})
 		}
 		for n, node := range strings.Fields(test.members) {
 			objects = append(objects, etcdPod(n, node))
@@ -67,7 +66,7 @@ func TestMemberOnALostNode(t *testing.T) {
 	t.Parallel()
 	pod := etcdPod(0, "lost")
 	pod.DeletionTimestamp = new(metav1.Now())
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "lost"}}
+	node := &corev1.Node{Name: "lost"}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
 	if got := reportOn(t, pod, node); !regexp.MustCompile(`pinnace-etcd-0 is on node lost, .*: kubectl delete node lost`).MatchString(got) {
 		t.Errorf("the report does not say to delete the Node:\n%s", got)

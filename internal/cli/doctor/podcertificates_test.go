@@ -22,17 +22,17 @@ func workloadPod(name string, phase corev1.PodPhase, signers ...string) *corev1.
 		projected.Sources = append(projected.Sources, corev1.VolumeProjection{PodCertificate: &corev1.PodCertificateProjection{SignerName: signer}})
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(name)},
-		Spec:       corev1.PodSpec{Volumes: []corev1.Volume{{VolumeSource: corev1.VolumeSource{Projected: projected}}}},
-		Status:     corev1.PodStatus{Phase: phase},
+		Namespace: "shop", Name: name, UID: types.UID(name),
+		Spec:   corev1.PodSpec{Volumes: []corev1.Volume{{Projected: projected}}},
+		Status: corev1.PodStatus{Phase: phase},
 	}
 }
 
 // podRequest returns a request of the pod "web". It is pending if condition is "".
 func podRequest(signer string, age time.Duration, condition string) *certificatesv1.PodCertificateRequest {
 	out := &certificatesv1.PodCertificateRequest{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "req-" + condition, CreationTimestamp: metav1.NewTime(time.Now().Add(-age))},
-		Spec:       certificatesv1.PodCertificateRequestSpec{SignerName: signer, PodName: "web", PodUID: "web"},
+		Namespace: "shop", Name: "req-" + condition, CreationTimestamp: metav1.NewTime(time.Now().Add(-age)),
+		Spec: certificatesv1.PodCertificateRequestSpec{SignerName: signer, PodName: "web", PodUID: "web"},
 	}
 	if condition != "" {
 		out.Status.Conditions = []metav1.Condition{{Type: condition, Status: metav1.ConditionTrue, Message: "only for cart\x1b"}}
@@ -42,18 +42,17 @@ func podRequest(signer string, age time.Duration, condition string) *certificate
 
 func hostBundle(signer, manager string) *certificatesv1.ClusterTrustBundle {
 	return &certificatesv1.ClusterTrustBundle{
-		ObjectMeta: metav1.ObjectMeta{Name: signer + manager, Labels: map[string]string{"app.kubernetes.io/managed-by": manager}},
-		Spec:       certificatesv1.ClusterTrustBundleSpec{SignerName: signer},
+		Name: signer + manager, Labels: map[string]string{"app.kubernetes.io/managed-by": manager},
+		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer},
 	}
 }
 
 func podSignerCluster(objects ...runtime.Object) *fakeCluster {
 	pod := serverPod(time.Hour, "--signers-config=/etc/signers/signers.yaml")
 	pod.Spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "signers", MountPath: "/etc/signers"}}
-	pod.Spec.Volumes = []corev1.Volume{{Name: "signers", VolumeSource: corev1.VolumeSource{
-		ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "config"}},
-	}}}
-	config := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: "config"}, Data: map[string]string{"signers.yaml": `
+	pod.Spec.Volumes = []corev1.Volume{{Name: "signers",
+		ConfigMap: &corev1.ConfigMapVolumeSource{Name: "config"}}}
+	config := &corev1.ConfigMap{Namespace: pod.Namespace, Name: "config", Data: map[string]string{"signers.yaml": `
 apiVersion: pinnace.dev/v1alpha1
 kind: SignersConfiguration
 authorities: [{name: serving}, {name: pods}]
@@ -88,7 +87,7 @@ func TestPodCertificates(t *testing.T) {
 	}
 	record := func(uid string) *corev1.ConfigMap {
 		return &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "pinnace-system", Name: "pinnace-denied-pods"},
+			Namespace: "pinnace-system", Name: "pinnace-denied-pods",
 			Data: map[string]string{"denials.json": `[{"namespace": "shop", "pod": "web", "uid": "` + uid + `", "signer": "example.com/pods",
 				"message": "only for cart\u001b", "time": "2020-01-01T00:00:00Z"}]`},
 		}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/cli/doctor"
@@ -50,7 +49,7 @@ func policyCluster(t *testing.T, kind, policy string, bindings ...string) *fakeC
 	}
 	pod := serverPod(time.Hour)
 	namespace := func(name, team string) *corev1.Namespace {
-		return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"team": team}}}
+		return &corev1.Namespace{Name: name, Labels: map[string]string{"team": team}}
 	}
 	out := newFakeCluster([]any{availableAPIService("apps.pinnace.dev"), availableAPIService("certificates.pinnace.dev")}, map[string]any{
 		admissionPath + kind + "admissionpolicies":       fromYAML(t, `items: [{metadata: {name: p}, spec: {`+policy+`}}]`),
@@ -286,12 +285,11 @@ func TestPolicyOfCustomServer(t *testing.T) {
 	} {
 		cluster := policyCluster(t, "validating", configMapKind+", matchConstraints: {matchPolicy: "+matchPolicy+", "+rules+"}", limitsRef)
 		cluster.paths[apiServicesPath] = map[string]any{"items": []any{availableAPIService("fleet.example")}}
-		cluster.server = &doctor.Server{Name: "fleet", Groups: []registry.Group{{Group: resource.Group{
+		cluster.server = &doctor.Server{Name: "fleet", Groups: []registry.Group{{
 			Name: "fleet.example", Version: "v2", Versions: []resource.Version{{Name: "v2"}, {Name: "v1"}},
 			Resources: []resource.Resource{{
 				Plural: "ships", Subresources: []resource.Subresource{{Name: "log", Verbs: []string{"get"}, Options: "LogOptions"}},
-			}},
-		}}}}
+			}}}}}
 		got, _, _ := strings.Cut(findingsOf(cluster.report(t), "policies"), ": kubectl")
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", matchPolicy, diff)

@@ -98,10 +98,8 @@ func TestEtcdMembersAreJoining(t *testing.T) {
 		objects := []runtime.Object{installed, pod}
 		for n := range 3 {
 			objects = append(objects, &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: pod.Namespace, Name: fmt.Sprint("pinnace-etcd-", n), CreationTimestamp: metav1.NewTime(test.created),
-					Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"},
-				},
+				Namespace: pod.Namespace, Name: fmt.Sprint("pinnace-etcd-", n), CreationTimestamp: metav1.NewTime(test.created),
+				Labels: map[string]string{"app.kubernetes.io/name": "pinnace-etcd"},
 				Status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{test.container}},
 			})
 		}

@@ -38,10 +38,9 @@ func TestCustomServer(t *testing.T) {
 		s := newFakeCluster([]any{availableAPIService(name), localAPIService("apps"), localAPIService("certificates.k8s.io")}, map[string]any{"/apis/" + name + "/v1/ships?limit=1": struct{}{}},
 			service(corev1.ServiceSpec{Selector: map[string]string{"a": "b"}}), serverPod(time.Hour))
 		s.forbidden = "update leases"
-		s.server = &doctor.Server{Name: "fleet", HasControllers: true, Groups: append(builtingroups.Standalone(), registry.Group{Group: resource.Group{
+		s.server = &doctor.Server{Name: "fleet", HasControllers: true, Groups: append(builtingroups.Standalone(), registry.Group{
 			Name: name, Version: "v2", Versions: test.versions,
-			Resources: []resource.Resource{{Plural: "ships", Verbs: list}, {Plural: "ports", Verbs: list}},
-		}})}
+			Resources: []resource.Resource{{Plural: "ships", Verbs: list}, {Plural: "ports", Verbs: list}}})}
 		report := s.report(t)
 		for _, want := range test.want {
 			if !strings.Contains(report, want) {
@@ -59,7 +58,7 @@ func TestCustomServer(t *testing.T) {
 func TestStandaloneServerWithoutCAs(t *testing.T) {
 	t.Parallel()
 	s := newFakeCluster(nil, map[string]any{"/version": map[string]any{"gitVersion": "v1.37.2+pinnace-v0.9.0.fleet-v1.0.0"}})
-	s.server = &doctor.Server{Name: "fleet", Groups: []registry.Group{{Group: resource.Group{Name: "fleet.example.com", Version: "v1"}}}}
+	s.server = &doctor.Server{Name: "fleet", Groups: []registry.Group{{Name: "fleet.example.com", Version: "v1"}}}
 	if report := s.report(t); !strings.Contains(report, "this is a standalone fleet") || strings.Contains(report, "check failed") {
 		t.Errorf("want only the note on standalone mode:\n%s", report)
 	}

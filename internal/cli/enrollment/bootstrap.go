@@ -15,7 +15,7 @@ import (
 
 // BootstrapCluster returns the cluster entry for a kubelet's kubeconfig. If address is not empty, it replaces the client's own.
 func BootstrapCluster(ctx context.Context, client *caclient.Client, address string, report caclient.Reporter) (*clientcmdapi.Cluster, error) {
-	cluster, err := User{Options: Options{Report: report}}.clusterOf(client.Config)
+	cluster, err := User{Report: report}.clusterOf(client.Config)
 	if err != nil {
 		return nil, err
 	}

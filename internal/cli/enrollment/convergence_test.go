@@ -27,7 +27,6 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -303,7 +302,7 @@ func (p *process) config() *rest.Config {
 
 // renewal returns the command. withAddress adds the flags that replace the address in a lost state file.
 func (p *process) renewal(withAddress bool) *Renewal {
-	renewal := &Renewal{Options: Options{Program: "pinnace", Report: p.report}, Files: p.files}
+	renewal := &Renewal{Program: "pinnace", Report: p.report, Files: p.files}
 	renewal.CheckInterval = p.checkInterval
 	renewal.ReloadCommands, renewal.Reload = p.services, p.reload
 	renewal.Locate = func(saved caclient.Address) (*rest.Config, bool, error) {
@@ -439,7 +438,7 @@ func (m *model) serveCheck(header http.Header, r *http.Request) int {
 
 // serveCA returns the response to a request for the CA or its CRLs, and nil for other requests.
 func (m *model) serveCA(r *http.Request) (body []byte) {
-	authority := pkiv1alpha1.CertificateAuthority{ObjectMeta: metav1.ObjectMeta{Name: "web"}}
+	authority := pkiv1alpha1.CertificateAuthority{Name: "web"}
 	authority.Status.SignerNames = []string{DefaultSigner}
 	phase := pkiv1alpha1.KeyRetiring
 	for _, ca := range m.cas {

@@ -22,7 +22,7 @@ import (
 // issuanceFor returns the CertificateIssuance that is equivalent to a CSR.
 func (o Options) issuanceFor(csr *certificatesv1.CertificateSigningRequest) *pkiv1alpha1.CertificateIssuance {
 	return &pkiv1alpha1.CertificateIssuance{
-		ObjectMeta: metav1.ObjectMeta{Name: csr.Name},
+		Name: csr.Name,
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
 			Request: csr.Spec.Request, SignerName: csr.Spec.SignerName, Usages: csr.Spec.Usages, ExpirationSeconds: csr.Spec.ExpirationSeconds,
 			RequireApprovalRule: !o.Approve,

@@ -162,7 +162,7 @@ func (r Request) Enroll(ctx context.Context, credentials Credentials) (Result, e
 		return Result{}, err
 	}
 	connect := func(context.Context) (*caclient.Client, error) { return session.client, nil }
-	files := fileTarget{&renewer{Renewal: Renewal{Options: r.Options, Files: r.Files, Key: r.Key, Extras: r.Extras}}, connect}
+	files := fileTarget{&renewer{Options: r.Options, Files: r.Files, Key: r.Key, Extras: r.Extras}, connect}
 	files.Key.New = false
 	if session.enrolled {
 		// Complete the other files, in case the earlier run was interrupted, but do not renew.

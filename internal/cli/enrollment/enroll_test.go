@@ -106,7 +106,7 @@ func TestKubeconfigEnrollAndRenew(t *testing.T) {
 	s := newFakeServer(t)
 	path := string(s.files) + ".kubeconfig"
 	credentials := createToken(t, s, TokenRequest{
-		Options: Options{Signer: certificatesv1.KubeAPIServerClientSignerName}, Kubeconfig: true,
+		Signer: certificatesv1.KubeAPIServerClientSignerName, Kubeconfig: true,
 		Template: &x509.CertificateRequest{Subject: pkix.Name{CommonName: "ada"}},
 	})
 	s.wantMessage("other machines cannot reach")

@@ -141,7 +141,7 @@ func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.rejection != "" && r.Header.Get("Authorization") != "" {
 		w.WriteHeader(http.StatusUnauthorized)
 		_ = json.NewEncoder(w).Encode(metav1.Status{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
+			APIVersion: "v1", Kind: "Status", Status: metav1.StatusFailure,
 			Code: http.StatusUnauthorized, Reason: metav1.StatusReasonUnauthorized, Message: s.rejection,
 		})
 		return
@@ -149,7 +149,7 @@ func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.declined != nil && path.Base(r.URL.Path) == "certificateissuances" {
 		w.WriteHeader(http.StatusForbidden)
 		_ = json.NewEncoder(w).Encode(metav1.Status{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
+			APIVersion: "v1", Kind: "Status", Status: metav1.StatusFailure,
 			Code: http.StatusForbidden, Reason: metav1.StatusReasonForbidden, Details: &metav1.StatusDetails{Causes: []metav1.StatusCause{*s.declined}},
 		})
 		return
@@ -168,7 +168,7 @@ func (s *fakeServer) handle(r *http.Request) any {
 	case name == "apis":
 		return metav1.APIGroupList{Groups: []metav1.APIGroup{{Name: certificatesv1.GroupName}, {Name: pkiv1alpha1.GroupName}}}
 	case name == "clustertrustbundles":
-		list := certificatesv1.ClusterTrustBundleList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}
+		list := certificatesv1.ClusterTrustBundleList{ResourceVersion: "1"}
 		if len(s.roots) > 0 {
 			spec := certificatesv1.ClusterTrustBundleSpec{SignerName: DefaultSigner, TrustBundle: string(userfile.EncodeCertificates(s.roots...))}
 			list.Items = []certificatesv1.ClusterTrustBundle{{Spec: spec}}
@@ -201,7 +201,7 @@ func (s *fakeServer) handle(r *http.Request) any {
 			return s.records[i]
 		}
 	case parent == "certificaterevocations" && slices.Contains(s.revoked, strings.Split(name, ".")[0]):
-		return pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+		return pkiv1alpha1.CertificateRevocation{CreationTimestamp: metav1.Now()}
 	case name == "certificateauthorities":
 		return pkiv1alpha1.CertificateAuthorityList{Items: []pkiv1alpha1.CertificateAuthority{{Status: pkiv1alpha1.CertificateAuthorityStatus{Keys: s.keys}}}}
 	case name == "selfsubjectreviews":
@@ -244,7 +244,7 @@ func (s *fakeServer) sign(csr *certificatesv1.CertificateSigningRequest) *certif
 	s.check(err)
 	csr.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved, Status: "True"}}
 	csr.Status.Certificate = userfile.EncodeCertificates(certificate)
-	record := pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: certs.RecordNames(certificate)[0]}}
+	record := pkiv1alpha1.IssuedCertificate{Name: certs.RecordNames(certificate)[0]}
 	record.Spec.SignerName, record.Spec.Certificate, record.Spec.Request.UID = csr.Spec.SignerName, certificate.Raw, csr.UID
 	s.records = append(s.records, record)
 	return csr

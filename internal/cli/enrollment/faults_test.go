@@ -121,7 +121,7 @@ func TestShortenedLifetimeIsNotInherited(t *testing.T) {
 			s := newFakeServer(t)
 			path, options := string(s.files)+".kubeconfig", s.options()
 			_, err := User{Options: options}.Enroll(t.Context(), createToken(t, s, TokenRequest{
-				Options:    Options{Signer: certificatesv1.KubeAPIServerClientSignerName},
+				Signer:     certificatesv1.KubeAPIServerClientSignerName,
 				Kubeconfig: true, Template: &x509.CertificateRequest{Subject: pkix.Name{CommonName: "ada"}},
 			}), path)
 			require.NoError(t, err)

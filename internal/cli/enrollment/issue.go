@@ -199,7 +199,7 @@ func (o Options) await(ctx context.Context, group *caclient.Group, csr *certific
 
 func (o Options) newCSR(order order) *certificatesv1.CertificateSigningRequest {
 	csr := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: o.csrName(order, 0)},
+		Name: o.csrName(order, 0),
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: cert.CertificateRequestBlockType, Bytes: order.request.Raw}),
 			SignerName: o.Signer, Usages: order.usages,

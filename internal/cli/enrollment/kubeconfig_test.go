@@ -38,7 +38,7 @@ func TestUser(t *testing.T) {
 	server.StartTLS()
 	defer server.Close()
 	serverCA := userfile.EncodeCertificates(server.Certificate())
-	client, err := caclient.New(t.Context(), &rest.Config{Host: server.URL, BearerToken: "admin", TLSClientConfig: rest.TLSClientConfig{CAData: serverCA}}, "", s.report)
+	client, err := caclient.New(t.Context(), &rest.Config{Host: server.URL, BearerToken: "admin", CAData: serverCA}, "", s.report)
 	require.NoError(t, err)
 	client.ClusterName = "prod"
 

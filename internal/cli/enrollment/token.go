@@ -86,7 +86,7 @@ func (t TokenRequest) Run(ctx context.Context, client *caclient.Client) (Token, 
 	secret := enrollauth.NewToken(rand.String(tokenNameLength))
 	// The API stores whole seconds. Round up, so that the token does not expire early.
 	spec.SecretHash, spec.ExpirationTime = secret.Hash(), metav1.NewTime(time.Now().Add(t.TTL+time.Second-1).Truncate(time.Second))
-	created, err := pki.EnrollmentTokens().Create(ctx, &pkiv1alpha1.EnrollmentToken{ObjectMeta: metav1.ObjectMeta{Name: secret.Name}, Spec: spec}, metav1.CreateOptions{})
+	created, err := pki.EnrollmentTokens().Create(ctx, &pkiv1alpha1.EnrollmentToken{Name: secret.Name, Spec: spec}, metav1.CreateOptions{})
 	if apierrors.IsNotFound(err) {
 		return Token{}, fmt.Errorf("%s does not serve enrollment tokens: upgrade it", client.Config.Host)
 	} else if err != nil {

@@ -19,7 +19,7 @@ import (
 func TestTokenCommandSurvivesAShell(t *testing.T) {
 	t.Parallel()
 	for path, want := range map[string]string{`it's $(a) "b" *;`: `it's $(a) "b" *;`, "~/web": "~/web", "-o": "./-o", "=a": "=a", "": "a.test"} {
-		request := TokenRequest{Options: Options{Program: "pinnace"}, Path: path, Template: &x509.CertificateRequest{DNSNames: []string{"*.a.test"}}}
+		request := TokenRequest{Program: "pinnace", Path: path, Template: &x509.CertificateRequest{DNSNames: []string{"*.a.test"}}}
 		command := request.command(Token{Token: "a.b", Server: "https://[::1]:7443", Fingerprints: []string{"sha256:1", "sha256:2"}}, "a b")
 		// This function stands in for the program. It prints its input, and then each argument.
 		out, err := exec.CommandContext(t.Context(), "sh", "-c", `pinnace() { cat; printf '%s\n' "$@"; }; `+command).Output()

@@ -67,7 +67,7 @@ func startCollector(t *testing.T, wrap func(next http.RoundTripper) http.RoundTr
 
 func (s server) create(name string, owners ...metav1.OwnerReference) *appsv1.ControllerRevision {
 	s.Helper()
-	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: owners}, Revision: 1}
+	revision := &appsv1.ControllerRevision{Name: name, OwnerReferences: owners, Revision: 1}
 	revision.Data.Raw = []byte(`{}`)
 	made, err := s.apps.ControllerRevisions("default").Create(s.Context(), revision, metav1.CreateOptions{})
 	if err != nil {
@@ -243,7 +243,7 @@ func TestThousandsOfOwnersAreGone(t *testing.T) {
 func TestForegroundDeletesNonBlockingDependents(t *testing.T) {
 	t.Parallel()
 	s := startCollector(t, func(next http.RoundTripper) http.RoundTripper { return next })
-	owner := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "owner", Finalizers: []string{"example.com/held"}}, Revision: 1}
+	owner := &appsv1.ControllerRevision{Name: "owner", Finalizers: []string{"example.com/held"}, Revision: 1}
 	owner.Data.Raw = []byte(`{}`)
 	owner, err := s.apps.ControllerRevisions("default").Create(t.Context(), owner, metav1.CreateOptions{})
 	require.NoError(t, err)
@@ -278,7 +278,7 @@ func TestUnobservedDependentIsOrphaned(t *testing.T) {
 	resume := sync.OnceFunc(watchPause.Unlock)
 	defer resume()
 	labels := map[string]string{"a": "b"}
-	owner, err := s.apps.DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "owner"}, Spec: appsv1.DaemonSetSpec{
+	owner, err := s.apps.DaemonSets("default").Create(t.Context(), &appsv1.DaemonSet{Name: "owner", Spec: appsv1.DaemonSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "i"}}}},
 	}}, metav1.CreateOptions{})

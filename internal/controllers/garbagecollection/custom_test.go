@@ -106,8 +106,8 @@ func (s singleKV) Get(_ context.Context, prefix string, _ ...clientv3.OpOption) 
 // A dependent that kept its reference would be deleted once --enable-custom-resources is set again.
 func TestOrphaningWaitsForKindsThatAreTurnedOff(t *testing.T) {
 	hooks := &admissionregistrationv1.MutatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: "kept", OwnerReferences: []metav1.OwnerReference{{UID: "owner"}}},
-		Webhooks:   []admissionregistrationv1.MutatingWebhook{{Name: "hook"}},
+		Name: "kept", OwnerReferences: []metav1.OwnerReference{{UID: "owner"}},
+		Webhooks: []admissionregistrationv1.MutatingWebhook{{Name: "hook"}},
 	}
 	var binary strings.Builder
 	require.NoError(t, protobuf.NewSerializer(nil, nil).Encode(hooks, &binary))

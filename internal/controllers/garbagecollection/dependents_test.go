@@ -63,7 +63,7 @@ func (s fakeStorage) Watch(context.Context, string, storage.ListOptions) (watch.
 
 func (s fakeStorage) RequestWatchProgress(context.Context) error {
 	if !s.etcd.hangs {
-		s.etcd.events.Action(watch.Bookmark, &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{ResourceVersion: strconv.Itoa(s.etcd.fixture.revision)}})
+		s.etcd.events.Action(watch.Bookmark, &metav1.PartialObjectMetadata{ResourceVersion: strconv.Itoa(s.etcd.fixture.revision)})
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 // thing returns an object in the namespace "here" whose UID equals its name. Its owners have the same kind. If an owner's name is
 // prefixed with "!", the owner reference has the correct UID but a wrong name.
 func thing(name string, finalizer string, owners ...string) *metav1.PartialObjectMetadata {
-	out := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: "here", Name: name, UID: types.UID(name)}}
+	out := &metav1.PartialObjectMetadata{Namespace: "here", Name: name, UID: types.UID(name)}
 	if finalizer != "" {
 		out.DeletionTimestamp, out.Finalizers = &metav1.Time{}, []string{finalizer}
 	}

@@ -51,7 +51,7 @@ func newRaceFixture(t *testing.T) *raceFixture {
 		s := &source{graph: f.graph, kind: k, listed: make(chan struct{})}
 		s.reflector = cache.NewReflector(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 			ListWithContextFunc: func(context.Context, metav1.ListOptions) (runtime.Object, error) {
-				return &metav1.PartialObjectMetadataList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}, nil
+				return &metav1.PartialObjectMetadataList{ResourceVersion: "1"}, nil
 			},
 			WatchFuncWithContext: func(context.Context, metav1.ListOptions) (watch.Interface, error) { return events, nil },
 		}, f.client), &metav1.PartialObjectMetadata{}, s, 0)

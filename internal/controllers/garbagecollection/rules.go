@@ -16,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/metadata"
 	"k8s.io/klog/v2"
-	"k8s.io/utils/ptr"
 )
 
 func (c *Collector) process(ctx context.Context, o *object) error {
@@ -242,7 +241,7 @@ func (c *Collector) unblock(ctx context.Context, o *object) error {
 		return staleGraphError(o)
 	}
 	for i := range live.OwnerReferences {
-		live.OwnerReferences[i].BlockOwnerDeletion = ptr.To(false)
+		live.OwnerReferences[i].BlockOwnerDeletion = new(false)
 	}
 	return c.patch(ctx, o, types.MergePatchType, map[string]any{"resourceVersion": live.ResourceVersion, "ownerReferences": live.OwnerReferences})
 }

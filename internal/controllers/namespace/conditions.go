@@ -61,8 +61,7 @@ func (r *deletionResult) conditions() []corev1.NamespaceCondition {
 }
 
 func discoveryProblem(err error) string {
-	var failed *discovery.ErrGroupDiscoveryFailed
-	if errors.As(err, &failed) {
+	if failed, ok := errors.AsType[*discovery.ErrGroupDiscoveryFailed](err); ok {
 		return fmt.Sprintf("Discovery failed for some groups, %d failing: %v", len(failed.Groups), err)
 	}
 	return text(err)

@@ -172,17 +172,17 @@ func start(t *testing.T) *rest.Config {
 func createAndDeleteNamespace(t *testing.T, config *rest.Config) string {
 	t.Helper()
 	client := kubernetes.NewForConfigOrDie(config)
-	made, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "trouble-"}}, metav1.CreateOptions{})
+	made, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{GenerateName: "trouble-"}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	labels := map[string]string{"a": "b"}
 	for _, name := range []string{"a", "b"} {
-		_, err = client.AppsV1().DaemonSets(made.Name).Create(t.Context(), &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DaemonSetSpec{
+		_, err = client.AppsV1().DaemonSets(made.Name).Create(t.Context(), &appsv1.DaemonSet{Name: name, Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "i"}}}},
 		}}, metav1.CreateOptions{})
 		require.NoError(t, err)
 	}
-	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Revision: 1}
+	revision := &appsv1.ControllerRevision{Name: "a", Revision: 1}
 	revision.Data.Raw = []byte(`{}`)
 	if _, err := client.AppsV1().ControllerRevisions(made.Name).Create(t.Context(), revision, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)

@@ -51,7 +51,7 @@ func interceptedController(config *rest.Config, beforeRequest func(*http.Request
 // recreate force-finalizes a namespace from createAndDeleteNamespace, and creates it again with three DaemonSets. DaemonSet "a"
 // is deleted and recreated, "b" is updated in place if it still exists, and "c" is new.
 func recreate(ctx context.Context, client kubernetes.Interface, name string) error {
-	empty := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	empty := &corev1.Namespace{Name: name}
 	old, err := client.CoreV1().Namespaces().Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ func TestAggregateManyRules(t *testing.T) {
 		want = append(want, rbacv1.PolicyRule{Verbs: []string{"get"}, Resources: []string{strconv.Itoa(i)}})
 	}
 	role := func(name string, rules []rbacv1.PolicyRule) *rbacv1.ClusterRole {
-		return &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: rules}
+		return &rbacv1.ClusterRole{Name: name, Rules: rules}
 	}
 	all := role("all", nil)
 	all.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}

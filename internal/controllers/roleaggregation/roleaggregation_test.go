@@ -23,7 +23,7 @@ import (
 )
 
 func role(name, label string, resources ...string) *rbacv1.ClusterRole {
-	r := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	r := &rbacv1.ClusterRole{Name: name}
 	if label != "" {
 		r.Labels = map[string]string{"in": label}
 	}

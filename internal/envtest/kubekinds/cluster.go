@@ -79,13 +79,12 @@ func (k *kinds) newCluster() (*cluster, error) {
 	config := rest.CopyConfig(k.ClientConfig)
 	config.UserAgent = "kube-controller-manager/pinnace"
 	release, _, _ := strings.Cut(k.Generic.EffectiveVersion.Info().GitVersion, "+")
-	return &cluster{started: make(chan struct{}), Cluster: simulation.Cluster{
+	return &cluster{started: make(chan struct{}),
 		Assumed: &k.options.assumed, Signers: k.options.aggregated.Signers, APIServices: apiServices,
 		Client: k.controllerClient, Metadata: metadataClient, RootCA: k.clientCA.CurrentCABundleContent(),
 		Config: config, Serves: k.serves, DataDir: k.DataDir, Version: release, SecretTokens: k.secretTokens,
 		Nodes: k.options.clusterNodes, Enabled: k.RunsController,
-		StrictReferences: k.options.strictReferences, AssumeHelmTests: k.options.assumeHelmTests,
-	}}, err
+		StrictReferences: k.options.strictReferences, AssumeHelmTests: k.options.assumeHelmTests}, err
 }
 
 func (c *cluster) run(ctx context.Context) {

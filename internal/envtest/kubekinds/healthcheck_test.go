@@ -57,7 +57,7 @@ func TestHealthCheckWithoutCredentials(t *testing.T) {
 
 // anonymousHealth returns the status of the first response. Like envtest, it does not verify the server.
 func anonymousHealth(t *testing.T, host string) (status int) {
-	client, err := rest.HTTPClientFor(&rest.Config{TLSClientConfig: rest.TLSClientConfig{Insecure: true}})
+	client, err := rest.HTTPClientFor(&rest.Config{Insecure: true})
 	require.NoError(t, err)
 	require.Eventually(t, func() error {
 		response, err := client.Get(host + "/healthz")

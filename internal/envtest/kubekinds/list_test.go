@@ -25,7 +25,7 @@ func BenchmarkWriteThenList(b *testing.B) {
 			b.Cleanup(func() { require.NoError(b, e.Stop(context.WithoutCancel(b.Context()))) })
 			config.QPS = -1
 			api := kubernetes.NewForConfigOrDie(config)
-			written := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "a"}}
+			written := &corev1.ConfigMap{GenerateName: "a"}
 			for b.Loop() {
 				_, err := api.CoreV1().ConfigMaps(metav1.NamespaceDefault).Create(b.Context(), written, metav1.CreateOptions{})
 				require.NoError(b, err)

@@ -17,11 +17,11 @@ import (
 func registerPolicies(plugins *admission.Plugins) {
 	plugins.Register(mutating.PluginName, func(config io.Reader) (admission.Interface, error) {
 		plugin, err := mutating.NewPlugin(config)
-		return &mutatingPolicies{Plugin: plugin, deferredStart: deferredStart{hasConfig: config != nil}}, err
+		return &mutatingPolicies{Plugin: plugin, hasConfig: config != nil}, err
 	})
 	plugins.Register(validating.PluginName, func(config io.Reader) (admission.Interface, error) {
 		plugin, err := validating.NewPlugin(config)
-		return &validatingPolicies{Plugin: plugin, deferredStart: deferredStart{hasConfig: config != nil}}, err
+		return &validatingPolicies{Plugin: plugin, hasConfig: config != nil}, err
 	})
 }
 

@@ -117,7 +117,7 @@ func writeAdmissionConfiguration(t *testing.T) string {
 	dir := t.TempDir()
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: images.Certificate().Raw})
 	kubeconfig, file := filepath.Join(dir, "images.kubeconfig"), filepath.Join(dir, "admission.yaml")
-	require.NoError(t, kube.WriteKubeconfig(kubeconfig, &rest.Config{Host: images.URL, TLSClientConfig: rest.TLSClientConfig{CAData: ca}}))
+	require.NoError(t, kube.WriteKubeconfig(kubeconfig, &rest.Config{Host: images.URL, CAData: ca}))
 	ts.WriteFile(t, file, `apiVersion: apiserver.config.k8s.io/v1
 kind: AdmissionConfiguration
 plugins:

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
 
@@ -20,7 +19,7 @@ import (
 func TestCheckFrontProxy(t *testing.T) {
 	t.Parallel()
 	published := func(data map[string]string) *corev1.ConfigMap {
-		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "extension-apiserver-authentication"}, Data: data}
+		return &corev1.ConfigMap{Namespace: "kube-system", Name: "extension-apiserver-authentication", Data: data}
 	}
 	for name, test := range map[string]struct {
 		found []runtime.Object

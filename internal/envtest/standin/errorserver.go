@@ -60,7 +60,7 @@ func errorHandler(groups []registry.Group, reason error, started bool) http.Hand
 	if !started {
 		core := metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}
 		responses["/healthz"] = &metav1.Status{}
-		responses["/api/v1/namespaces/default"] = &corev1.Namespace{TypeMeta: core, ObjectMeta: metav1.ObjectMeta{Name: metav1.NamespaceDefault}}
+		responses["/api/v1/namespaces/default"] = &corev1.Namespace{TypeMeta: core, Name: metav1.NamespaceDefault}
 	}
 	add := func(gv schema.GroupVersion, resources []resource.Resource) {
 		served := &metav1.APIResourceList{GroupVersion: gv.String()}

@@ -30,7 +30,7 @@ func (fakeStorage) RequestWatchProgress(context.Context) error { return nil }
 func things() schema.GroupResource { return schema.GroupResource{Resource: "things"} }
 
 func at(eventType watch.EventType, version string) watch.Event {
-	return watch.Event{Type: eventType, Object: &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{ResourceVersion: version}}}
+	return watch.Event{Type: eventType, Object: &metav1.PartialObjectMetadata{ResourceVersion: version}}
 }
 
 // follow opens a watch that receives the events, and returns etcd's end and the cache's end of it.

@@ -75,7 +75,7 @@ func (p *Pool) walk(v reflect.Value) {
 			}
 		}
 	case reflect.Pointer:
-		if _, ok := v.Interface().(*metav1.FieldsV1); ok {
+		if _, ok := reflect.TypeAssert[*metav1.FieldsV1](v); ok {
 			p.replace(v)
 		} else if v.Type().Elem().Kind() == reflect.Struct && !v.IsNil() {
 			// Pointers to scalars are skipped, because they may point to a default value that other objects also use.
@@ -85,15 +85,15 @@ func (p *Pool) walk(v reflect.Value) {
 		if v.Type() == reflect.TypeFor[metav1.TypeMeta]() {
 			return // the address of Kind identifies the object's document; see internal/kube/document
 		}
-		if m, ok := v.Addr().Interface().(*metav1.ObjectMeta); ok {
+		if m, ok := reflect.TypeAssert[*metav1.ObjectMeta](v.Addr()); ok {
 			// Intern only these fields. The other metadata fields are unique to each object.
 			for _, field := range [...]any{&m.Namespace, &m.Labels, &m.Annotations, &m.OwnerReferences, &m.Finalizers, &m.ManagedFields} {
 				p.walk(reflect.ValueOf(field).Elem())
 			}
 			return
 		}
-		for i := range v.NumField() {
-			if field := v.Field(i); field.CanSet() {
+		for _, field := range v.Fields() {
+			if field := field; field.CanSet() {
 				p.walk(field)
 			}
 		}
@@ -168,7 +168,7 @@ func appendKey(dst []byte, v reflect.Value) ([]byte, bool) {
 			return dst, false
 		}
 		dst = binary.AppendUvarint(dst, uint64(v.Len()))
-		if one, ok := v.Interface().(map[string]string); ok && len(one) == 1 {
+		if one, ok := reflect.TypeAssert[map[string]string](v); ok && len(one) == 1 {
 			// This fast path for a map with one entry avoids reflection, which would allocate.
 			for key, value := range one {
 				if dst, ok = appendString(dst, key); ok {
@@ -189,7 +189,7 @@ func appendKey(dst []byte, v reflect.Value) ([]byte, bool) {
 			}
 		}
 	case reflect.Pointer:
-		fields, ok := v.Interface().(*metav1.FieldsV1)
+		fields, ok := reflect.TypeAssert[*metav1.FieldsV1](v)
 		size := len(fields.GetRawBytes()) // 0 for nil
 		if !ok || size == 0 || size > maxFieldsBytes {
 			return dst, false

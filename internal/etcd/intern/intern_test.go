@@ -32,13 +32,11 @@ import (
 func newCSR(n int) *certificatesv1.CertificateSigningRequest {
 	now := metav1.Now()
 	return &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: fmt.Sprint("request-", n), UID: types.UID(fmt.Sprint("uid-", n)), ResourceVersion: fmt.Sprint(n), Labels: map[string]string{"team": strings.Clone("agents")},
-			ManagedFields: []metav1.ManagedFieldsEntry{{
-				Manager: strings.Clone("agent"), Operation: "Update", APIVersion: "certificates.k8s.io/v1", Time: &now, FieldsType: "FieldsV1",
-				FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:labels":{".":{},"f:team":{}}}}`),
-			}},
-		},
+		Name: fmt.Sprint("request-", n), UID: types.UID(fmt.Sprint("uid-", n)), ResourceVersion: fmt.Sprint(n), Labels: map[string]string{"team": strings.Clone("agents")},
+		ManagedFields: []metav1.ManagedFieldsEntry{{
+			Manager: strings.Clone("agent"), Operation: "Update", APIVersion: "certificates.k8s.io/v1", Time: &now, FieldsType: "FieldsV1",
+			FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:labels":{".":{},"f:team":{}}}}`),
+		}},
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request: []byte("a request"), SignerName: strings.Clone("example.com/agents"), Usages: []certificatesv1.KeyUsage{"digital signature", "client auth"},
 			Username: "alice", Groups: []string{"system:authenticated"},
@@ -50,7 +48,7 @@ func newCSR(n int) *certificatesv1.CertificateSigningRequest {
 func newDaemonSet(n int) *appsv1.DaemonSet {
 	labels := map[string]string{"app": "agent"}
 	return &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: fmt.Sprint("set-", n), UID: types.UID(fmt.Sprint("uid-", n)), Labels: labels},
+		Namespace: "ns", Name: fmt.Sprint("set-", n), UID: types.UID(fmt.Sprint("uid-", n)), Labels: labels,
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{
@@ -123,8 +121,8 @@ func TestOnlyEqualValuesAreShared(t *testing.T) {
 		for _, labels := range labelled {
 			for _, groups := range lists {
 				object := &certificatesv1.CertificateSigningRequest{
-					ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: labels, ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(strings.Repeat(fmt.Sprint(groups), 9))}}},
-					Spec:       certificatesv1.CertificateSigningRequestSpec{Groups: groups, Extra: map[string]certificatesv1.ExtraValue{"a": groups, "b": nil}},
+					Labels: labels, Annotations: labels, ManagedFields: []metav1.ManagedFieldsEntry{{FieldsV1: metav1.NewFieldsV1(strings.Repeat(fmt.Sprint(groups), 9))}},
+					Spec: certificatesv1.CertificateSigningRequestSpec{Groups: groups, Extra: map[string]certificatesv1.ExtraValue{"a": groups, "b": nil}},
 				}
 				want := object.DeepCopy()
 				p.intern(object)

@@ -21,8 +21,7 @@ func FreeBytes(dir string) (uint64, error) {
 
 // StripPath unwraps an *fs.PathError, for messages that already name the path.
 func StripPath(err error) error {
-	var pathErr *fs.PathError
-	if errors.As(err, &pathErr) {
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 		return pathErr.Err
 	}
 	return err

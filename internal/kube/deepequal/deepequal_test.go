@@ -57,8 +57,8 @@ func settable(v reflect.Value) []reflect.Value {
 			places = append(places, settable(v.Index(i))...)
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			places = append(places, settable(v.Field(i))...)
+		for _, field := range v.Fields() {
+			places = append(places, settable(field)...)
 		}
 	}
 	return places

@@ -118,7 +118,7 @@ func TestRevokedPermissionIsNoBypass(t *testing.T) {
 	firstWatch.Stop()
 	none := corev1.ResourceList{"count/ships.fleet.example.com": resource.MustParse("0")}
 	require.NoError(t, host.Tracker().Add(&corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "port", Name: "ships"}, Status: corev1.ResourceQuotaStatus{Hard: none, Used: none},
+		Namespace: "port", Name: "ships", Status: corev1.ResourceQuotaStatus{Hard: none, Used: none},
 	}))
 	awaitRefusal(remedy)
 

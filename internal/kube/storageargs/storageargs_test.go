@@ -51,7 +51,7 @@ func TestEveryArgumentIsPassedOn(t *testing.T) {
 		}
 		arguments[set] = nonZero(signature.In(set))
 		results := reflect.ValueOf(outer).Call(arguments)
-		if err, _ := results[2].Interface().(error); !errors.Is(err, failure) {
+		if err, _ := reflect.TypeAssert[error](results[2]); !errors.Is(err, failure) {
 			t.Errorf("got error %v, want %v", err, failure)
 		}
 	}

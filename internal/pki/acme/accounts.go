@@ -14,7 +14,6 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/audit"
 
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -160,7 +159,7 @@ func (s *Server) createAccount(
 	// With this name, a key gets one account for each credential, however often it asks.
 	name := sha256.Sum256(append([]byte(credential.UID), key...))
 	account, err := s.accounts.create(r.Context(), &pkiv1alpha1.ACMEAccount{
-		ObjectMeta: metav1.ObjectMeta{Name: hex.EncodeToString(name[:10])},
+		Name: hex.EncodeToString(name[:10]),
 		Spec: pkiv1alpha1.ACMEAccountSpec{
 			CredentialName: credential.Name, CredentialUID: credential.UID,
 			PublicKey: key, Thumbprint: thumbprintOf(r.message.jwk), Contact: contact, ExternalAccountBinding: binding,

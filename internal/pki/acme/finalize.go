@@ -81,7 +81,7 @@ func (s *Server) finalize(w http.ResponseWriter, r *signedRequest) error {
 		return unavailable("the server does not run signer %q now", spec.SignerName)
 	}
 	requested := &pkiv1alpha1.CertificateIssuance{
-		ObjectMeta: metav1.ObjectMeta{Name: "acme-" + order.Name},
+		Name: "acme-" + order.Name,
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),
 			SignerName: spec.SignerName, Usages: usagesOf(signer), ExpirationSeconds: spec.ExpirationSeconds,

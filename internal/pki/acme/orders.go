@@ -12,7 +12,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -105,8 +104,8 @@ func (s *Server) newOrder(w http.ResponseWriter, r *signedRequest) error {
 		return err
 	}
 	order, err := s.orders.create(r.Context(), &pkiv1alpha1.ACMEOrder{
-		ObjectMeta: metav1.ObjectMeta{Name: strings.ToLower(rand.Text())},
-		Spec:       pkiv1alpha1.ACMEOrderSpec{AccountName: r.account.Name, Names: names, Replaces: payload.Replaces},
+		Name: strings.ToLower(rand.Text()),
+		Spec: pkiv1alpha1.ACMEOrderSpec{AccountName: r.account.Name, Names: names, Replaces: payload.Replaces},
 	})
 	if err != nil {
 		return err

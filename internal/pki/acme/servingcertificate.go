@@ -220,7 +220,7 @@ func (s *Server) requestCertificate(ctx context.Context) (storedCertificate, err
 		return stored, err
 	}
 	issued, err := s.Client.CertificateIssuances().Create(ctx, &pkiv1alpha1.CertificateIssuance{
-		ObjectMeta: metav1.ObjectMeta{Name: acmecred.ListenerRequest},
+		Name: acmecred.ListenerRequest,
 		Spec: pkiv1alpha1.CertificateIssuanceSpec{
 			Request: csr, SignerName: s.ServingSigner,
 			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},

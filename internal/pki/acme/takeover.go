@@ -67,7 +67,7 @@ func (s *Server) tryTakeover(ctx context.Context, credential, old *pkiv1alpha1.A
 func (s *Server) tryAs(ctx context.Context, creator pkiv1alpha1.Requester, spec pkiv1alpha1.CertificateIssuanceSpec) error {
 	ctx = issuance.WithGrant(request.WithNamespace(ctx, metav1.NamespaceNone), trialGrant{creator})
 	ctx = warning.WithWarningRecorder(ctx, ignoredWarnings{})
-	requested := &pkiv1alpha1.CertificateIssuance{ObjectMeta: metav1.ObjectMeta{Name: "acme-trial"}, Spec: spec}
+	requested := &pkiv1alpha1.CertificateIssuance{Name: "acme-trial", Spec: spec}
 	_, err := s.backend.Issuances.Create(ctx, requested, nil, &metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	return err
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 
@@ -20,7 +19,7 @@ import (
 func ExampleQueue() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	client := fake.NewClientset(&certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "web"}})
+	client := fake.NewClientset(&certificatesv1.CertificateSigningRequest{Name: "web"})
 	factory := informers.NewSharedInformerFactory(client, 0)
 
 	queue := csr.Queue{

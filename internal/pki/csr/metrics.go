@@ -120,8 +120,7 @@ func (m *Metrics) Issued(signer *signing.Signer, certificate *x509.Certificate, 
 // Failed records that the signer refused to sign a CSR, or failed to sign it.
 func (m *Metrics) Failed(signer *signing.Signer, err error) {
 	reason := reasonRetried
-	var refusal *signing.Refusal
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*signing.Refusal](err); ok {
 		reason = refusal.Reason
 	}
 	m.failures.WithLabelValues(signer.Name(), reason).Inc()

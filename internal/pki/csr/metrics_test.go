@@ -94,7 +94,7 @@ pinnace_certificate_signing_failures_total{reason="SignerValidationFailure",sign
 	m.Failed(made.Find("example.com/device"), errors.New("unavailable"))
 	approved := metav1.NewTime(time.Now().Add(-time.Hour))
 	if err := informer.GetStore().Add(&certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "robot"}, Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/device"},
+		Name: "robot", Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/device"},
 		Status: certificatesv1.CertificateSigningRequestStatus{Conditions: []certificatesv1.CertificateSigningRequestCondition{
 			{Type: certificatesv1.CertificateApproved, Status: corev1.ConditionTrue, LastUpdateTime: approved},
 		}},
@@ -122,7 +122,7 @@ func TestGaugesCountOnlyServedNativeCSRs(t *testing.T) {
 		informer := cache.NewSharedInformer(&cache.ListWatch{}, &certificatesv1.CertificateSigningRequest{}, 0)
 		for _, name := range signerNames {
 			require.NoError(t, informer.GetStore().Add(&certificatesv1.CertificateSigningRequest{
-				ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: name},
+				Name: name, Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: name},
 			}))
 		}
 		return informer

@@ -55,10 +55,8 @@ func isSummary(csr *certificatesv1.CertificateSigningRequest) bool {
 // single byte if the certificate cannot be parsed.
 func summarize(csr *certificatesv1.CertificateSigningRequest) *certificatesv1.CertificateSigningRequest {
 	summary := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: csr.Name, UID: csr.UID, ResourceVersion: csr.ResourceVersion,
-			CreationTimestamp: csr.CreationTimestamp, DeletionTimestamp: csr.DeletionTimestamp,
-		},
+		Name: csr.Name, UID: csr.UID, ResourceVersion: csr.ResourceVersion,
+		CreationTimestamp: csr.CreationTimestamp, DeletionTimestamp: csr.DeletionTimestamp,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: csr.Spec.SignerName, Username: csr.Spec.Username, Request: binary.BigEndian.AppendUint64(nil, uint64(csr.Size())),
 		},

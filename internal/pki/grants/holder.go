@@ -103,9 +103,9 @@ func (s *Service) authenticateToken(r *http.Request, bearer string) (*holder, er
 		return nil, err
 	} else if err != nil {
 		// An authenticator cannot respond with 503, and a 401 would make the machine give up.
-		return &holder{DefaultInfo: user.DefaultInfo{Name: user.Anonymous}, err: unavailable(err)}, nil
+		return &holder{Name: user.Anonymous, err: unavailable(err)}, nil
 	}
-	return &holder{DefaultInfo: user.DefaultInfo{Name: tokenUserPrefix + secret.Name}, secret: &secret}, nil
+	return &holder{Name: tokenUserPrefix + secret.Name, secret: &secret}, nil
 }
 
 // authenticateProof checks only signatures, so that a wrong proof cannot load etcd.
@@ -119,12 +119,12 @@ func (s *Service) authenticateProof(r *http.Request, bearer string) (*holder, er
 		return found
 	})
 	if undecided != nil {
-		return &holder{DefaultInfo: user.DefaultInfo{Name: user.Anonymous}, err: undecided}, nil
+		return &holder{Name: user.Anonymous, err: undecided}, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("self-renewal: %w", err)
 	}
 	name := certificateUserPrefix + certs.Serial(proof.Certificate.SerialNumber)
-	return &holder{DefaultInfo: user.DefaultInfo{Name: name}, proof: &proof, issuer: issuer}, nil
+	return &holder{Name: name, proof: &proof, issuer: issuer}, nil
 }
 
 // Authorizer alone decides the requests of holders, and passes those of other users to next.

@@ -38,7 +38,7 @@ func TestDeleteExpired(t *testing.T) {
 	now, tokens := time.Now(), &fakeTokens{}
 	for name, remaining := range map[string]time.Duration{"valid": time.Minute, "recent": -time.Minute, "old": -2 * time.Hour} {
 		tokens.list.Items = append(tokens.list.Items, pkiv1alpha1.EnrollmentToken{
-			ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: pkiv1alpha1.EnrollmentTokenSpec{ExpirationTime: metav1.NewTime(now.Add(remaining))},
+			Name: name, Spec: pkiv1alpha1.EnrollmentTokenSpec{ExpirationTime: metav1.NewTime(now.Add(remaining))},
 		})
 	}
 	require.NoError(t, deleteExpired(t.Context(), tokens, now))

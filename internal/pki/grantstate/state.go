@@ -89,14 +89,15 @@ func (v View) StateOf(g Grant) pkiv1alpha1.GrantStatus {
 }
 
 func statusOf(g Grant, state pkiv1alpha1.GrantState, first cause, others ...cause) pkiv1alpha1.GrantStatus {
-	message := fmt.Sprintf("%s %s %s", g.Kind, g.Name, first.predicate)
+	var message strings.Builder
+	fmt.Fprintf(&message, "%s %s %s", g.Kind, g.Name, first.predicate)
 	var reasons []string
 	for _, other := range others {
 		reasons = append(reasons, other.reason)
-		message += ". It also " + other.predicate
+		message.WriteString(". It also " + other.predicate)
 	}
 	return pkiv1alpha1.GrantStatus{
-		State: state, Reason: first.reason, OtherReasons: strings.Join(reasons, ","), Message: message,
+		State: state, Reason: first.reason, OtherReasons: strings.Join(reasons, ","), Message: message.String(),
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/klog/v2"
 
@@ -43,8 +42,8 @@ func (s ServingRoots) Run(ctx context.Context) {
 			continue
 		}
 		served, err := Apply(ctx, s.Host, "pinnace", &certificatesv1.ClusterTrustBundle{
-			ObjectMeta: metav1.ObjectMeta{Name: s.Name, Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace"}},
-			Spec:       certificatesv1.ClusterTrustBundleSpec{TrustBundle: roots},
+			Name: s.Name, Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace"},
+			Spec: certificatesv1.ClusterTrustBundleSpec{TrustBundle: roots},
 		})
 		if err != nil {
 			if ctx.Err() == nil {

@@ -43,9 +43,9 @@ func (w write) attributes(ctx context.Context, isDryRun bool) admission.Attribut
 	}
 	const metaVersion = "meta.k8s.io/v1"
 	operation := admission.Create
-	var options runtime.Object = &metav1.CreateOptions{TypeMeta: metav1.TypeMeta{APIVersion: metaVersion, Kind: "CreateOptions"}, DryRun: dryRun}
+	var options runtime.Object = &metav1.CreateOptions{APIVersion: metaVersion, Kind: "CreateOptions", DryRun: dryRun}
 	if w.old != nil {
-		operation, options = admission.Update, &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: metaVersion, Kind: "UpdateOptions"}, DryRun: dryRun}
+		operation, options = admission.Update, &metav1.UpdateOptions{APIVersion: metaVersion, Kind: "UpdateOptions", DryRun: dryRun}
 	}
 	return auditedAttributes{ctx: ctx, Attributes: admission.NewAttributesRecord(w.object, w.old, w.kind, "", w.name,
 		w.kind.GroupVersion().WithResource(w.resource), w.subresource, operation, options, isDryRun, w.by)}

@@ -41,10 +41,8 @@ func newInformer(client kubernetes.Interface, signers []string) cache.SharedInde
 // outline returns the fields that the monitor reads.
 func outline(request *certificatesv1.PodCertificateRequest) *certificatesv1.PodCertificateRequest {
 	return &certificatesv1.PodCertificateRequest{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: request.Namespace, Name: request.Name, UID: request.UID,
-			ResourceVersion: request.ResourceVersion, CreationTimestamp: request.CreationTimestamp,
-		},
+		Namespace: request.Namespace, Name: request.Name, UID: request.UID,
+		ResourceVersion: request.ResourceVersion, CreationTimestamp: request.CreationTimestamp,
 		Spec:   certificatesv1.PodCertificateRequestSpec{SignerName: request.Spec.SignerName, PodName: request.Spec.PodName, PodUID: request.Spec.PodUID},
 		Status: certificatesv1.PodCertificateRequestStatus{Conditions: request.Status.Conditions},
 	}

@@ -30,14 +30,14 @@ import (
 const testSigner = "example.com/pods"
 
 func testPod(name string) *corev1.Pod {
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(name)}}
+	return &corev1.Pod{Namespace: "shop", Name: name, UID: types.UID(name)}
 }
 
 // testRequest returns a new request as the informer keeps it. It is pending if condition is "".
 func testRequest(pod, signer, condition string) *certificatesv1.PodCertificateRequest {
 	request := &certificatesv1.PodCertificateRequest{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", UID: types.UID(pod + condition), CreationTimestamp: metav1.Now()},
-		Spec:       certificatesv1.PodCertificateRequestSpec{SignerName: signer, PodName: pod, PodUID: types.UID(pod)},
+		Namespace: "shop", UID: types.UID(pod + condition), CreationTimestamp: metav1.Now(),
+		Spec: certificatesv1.PodCertificateRequestSpec{SignerName: signer, PodName: pod, PodUID: types.UID(pod)},
 	}
 	if condition != "" {
 		request.Status.Conditions = []metav1.Condition{{Type: condition, Status: metav1.ConditionTrue, Message: strings.Repeat("no", 1000)}}

@@ -52,7 +52,7 @@ func TestCleanerKeepsRevocations(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				revocation := func(name string, left time.Duration, reason pkiv1alpha1.RevocationReason) *pkiv1alpha1.CertificateRevocation {
 					return &pkiv1alpha1.CertificateRevocation{
-						ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: pkiv1alpha1.CertificateRevocationSpec{Reason: reason},
+						Name: name, Spec: pkiv1alpha1.CertificateRevocationSpec{Reason: reason},
 						Status: pkiv1alpha1.CertificateRevocationStatus{NotAfter: metav1.NewTime(time.Now().Add(left))},
 					}
 				}
@@ -87,7 +87,7 @@ func TestCleanerDeletesExpiredRecordsAndMarksRevokedOnes(t *testing.T) {
 	for serial, lifetime := range map[int64]time.Duration{1: time.Hour, 2: time.Hour, 3: -time.Minute, 4: -2 * time.Hour} {
 		issue(t, c, ca, ca, serial, lifetime)
 	}
-	revocation := &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+	revocation := &pkiv1alpha1.CertificateRevocation{CreationTimestamp: metav1.Now()}
 	revocation.Status.SerialNumber = "02"
 	_, err := newCleaner(c, revocation).clean(t.Context(), time.Now().Add(-time.Hour), false)
 	require.NoError(t, err)
@@ -235,7 +235,7 @@ func TestCleanerMarksExpiredRecordsOfARevokedSeries(t *testing.T) {
 	record := newRecord(certificate, &certificatesv1.CertificateSigningRequest{}, "signer")
 	record.Spec.SelfRenewal = &pkiv1alpha1.SelfRenewal{Origin: "01"}
 	require.NoError(t, c.create(t.Context(), certificate, record))
-	revocation := &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}
+	revocation := &pkiv1alpha1.CertificateRevocation{CreationTimestamp: metav1.Now()}
 	revocation.Status.SerialNumber, revocation.Status.Origin = "02", "01"
 	cleaner := newCleaner(c, revocation)
 	cleaner.Retention = time.Hour

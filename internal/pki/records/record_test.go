@@ -62,8 +62,8 @@ func TestNewRecord(t *testing.T) {
 	certificate.NotAfter = time.Date(10000, time.January, 1, 0, 0, 0, 0, time.UTC)
 	certificate.NotBefore = time.Time{}.Add(-time.Hour)
 	csr := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "web", UID: "1"},
-		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/web", Username: "a" + strings.Repeat("é", maxTextBytes)},
+		Name: "web", UID: "1",
+		Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/web", Username: "a" + strings.Repeat("é", maxTextBytes)},
 	}
 	if diff := cmp.Diff(pkiv1alpha1.IssuedCertificateSpec{
 		SerialNumber: "0abc", Subject: "CN=ann", Issuer: "CN=ca", SubjectAltNames: []string{"DNS:a.example"}, Certificate: certificate.Raw,
@@ -95,7 +95,7 @@ func TestSearches(t *testing.T) {
 	issue(t, c, ca, ca, 3, -time.Hour)
 	issue(t, c, forger, forger, 4, 4*time.Hour) // forger has the same name as ca, but a different key
 	revoked := issue(t, c, ca, forger, 5, 5*time.Hour)
-	require.NoError(t, c.MarkRevoked(ctx, certs.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Now()}}))
+	require.NoError(t, c.MarkRevoked(ctx, certs.RecordNames(revoked)[0], &pkiv1alpha1.CertificateRevocation{CreationTimestamp: metav1.Now()}))
 
 	if last, err := LastUse(c.Scan(ctx, fields.Everything()), ca.Certificate(), nil); err != nil || !last.Equal(sameKey.NotAfter) {
 		t.Errorf("LastUse = %s, %v; want %s", last, err, sameKey.NotAfter)
@@ -112,7 +112,7 @@ func TestSearches(t *testing.T) {
 func TestScanContinuesAfterCompaction(t *testing.T) {
 	c, clientset := newClient()
 	page := func(name, next string) *pkiv1alpha1.IssuedCertificateList {
-		return &pkiv1alpha1.IssuedCertificateList{ListMeta: metav1.ListMeta{Continue: next}, Items: []pkiv1alpha1.IssuedCertificate{{ObjectMeta: metav1.ObjectMeta{Name: name}}}}
+		return &pkiv1alpha1.IssuedCertificateList{Continue: next, Items: []pkiv1alpha1.IssuedCertificate{{Name: name}}}
 	}
 	clientset.PrependReactor("list", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		switch options := action.(clienttesting.ListActionImpl).ListOptions; {

@@ -18,7 +18,6 @@ import (
 
 	"google.golang.org/grpc/codes"
 	grpcstatus "google.golang.org/grpc/status"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 	"k8s.io/apiserver/pkg/storage/value"
@@ -143,8 +142,8 @@ func TestFilterRejectsRevokedSeries(t *testing.T) {
 		inSeries := func(origin string) *x509.Certificate {
 			leaf := r.issue(r.own, r.newKey(), "")
 			r.store(&pkiv1alpha1.IssuedCertificate{
-				ObjectMeta: metav1.ObjectMeta{Name: serialOf(leaf)},
-				Spec:       pkiv1alpha1.IssuedCertificateSpec{Certificate: leaf.Raw, SelfRenewal: &pkiv1alpha1.SelfRenewal{Origin: origin}},
+				Name: serialOf(leaf),
+				Spec: pkiv1alpha1.IssuedCertificateSpec{Certificate: leaf.Raw, SelfRenewal: &pkiv1alpha1.SelfRenewal{Origin: origin}},
 			})
 			return leaf
 		}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -40,7 +39,7 @@ func TestIndex(t *testing.T) {
 			short:   {SerialNumber: "ff", Certificate: leaf.Raw},
 			other:   {SerialNumber: "ff", Subject: "CN=a"},
 		} {
-			r.store(&pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: s})
+			r.store(&pkiv1alpha1.IssuedCertificate{Name: name, Spec: s})
 		}
 		for range 2 { // from the watch, and then from a list
 			r.wantFound(hasKey(leaf), first, short)

@@ -94,7 +94,7 @@ func withReplica(t *testing.T, test func(*replica)) {
 		scheme.AddKnownTypes(gv, &pkiv1alpha1.CertificateRevocation{})
 		codec := serializer.NewCodecFactory(scheme).LegacyCodec(gv)
 		options := generic.RESTOptions{
-			StorageConfig: &storagebackend.ConfigForResource{Config: storagebackend.Config{Codec: codec}}, ResourcePrefix: "pki.pinnace.dev/certificaterevocations",
+			StorageConfig: &storagebackend.ConfigForResource{Codec: codec}, ResourcePrefix: "pki.pinnace.dev/certificaterevocations",
 			Decorator: storageargs.Fixed(fakeStorage{etcd: r.etcd, codec: codec}),
 		}
 		generated, err := revocationstorage.NewStorage(options, revocationstorage.Config{Scheme: scheme, GroupVersion: gv, Clock: r.Clock})
@@ -138,7 +138,7 @@ func (r *replica) issue(ca certs.CA, key crypto.Signer, signer string, groups ..
 	require.NoError(r, err)
 	if signer != "" {
 		r.store(&pkiv1alpha1.IssuedCertificate{
-			ObjectMeta: metav1.ObjectMeta{Name: serialOf(leaf)},
+			Name: serialOf(leaf),
 			Spec: pkiv1alpha1.IssuedCertificateSpec{
 				SerialNumber: serialOf(leaf), Certificate: leaf.Raw, NotAfter: metav1.NewTime(leaf.NotAfter), SignerName: signer, IssuedBy: user.APIServerUser,
 			},

@@ -127,7 +127,7 @@ func (s store) entry(ctx context.Context, kv *mvccpb.KeyValue) *entry {
 	}
 	if err != nil {
 		revocation = &pkiv1alpha1.CertificateRevocation{
-			ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.Now()}, Status: pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial},
+			Name: name, CreationTimestamp: metav1.Now(), Status: pkiv1alpha1.CertificateRevocationStatus{SerialNumber: serial},
 		}
 	}
 	e := newEntry(revocation)

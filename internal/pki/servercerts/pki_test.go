@@ -628,7 +628,7 @@ func TestEnsureFailures(t *testing.T) {
 		}, "creating DIR/ca.crt: no entropy"},
 		"unknown curve": {func(e *env) {
 			e.generateKey = func() (crypto.Signer, error) {
-				return &ecdsa.PrivateKey{PublicKey: ecdsa.PublicKey{Curve: &elliptic.CurveParams{}, X: new(big.Int), Y: new(big.Int)}, D: new(big.Int)}, nil
+				return &ecdsa.PrivateKey{Curve: &elliptic.CurveParams{}, X: new(big.Int), Y: new(big.Int), D: new(big.Int)}, nil
 			}
 		}, "creating DIR/ca.crt: x509: unknown elliptic curve"},
 		"no serial number":                {func(e *env) { e.random = iotest.ErrReader(errors.New("no entropy")) }, "creating DIR/ca.crt: serial number: no entropy"},

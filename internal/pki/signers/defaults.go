@@ -9,7 +9,6 @@ import (
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
@@ -67,7 +66,7 @@ func Standalone() *Configuration {
 
 // Default returns a configuration in which the server's own CA signs for the Kubernetes signers, and approval is manual.
 func Default() *Configuration {
-	config := &Configuration{TypeMeta: metav1.TypeMeta{APIVersion: APIVersion, Kind: Kind}}
+	config := &Configuration{APIVersion: APIVersion, Kind: Kind}
 	for _, name := range kubernetesSigners() {
 		if name != certificates.LegacyUnknownSignerName {
 			config.Signers = append(config.Signers, Signer{SignerName: name, Authority: OwnAuthority})

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
@@ -48,7 +47,7 @@ retention: {pending: 2h}
 	usual := []certificatesv1.KeyUsage{"digital signature", "key encipherment", "client auth", "server auth"}
 	allKeys := []signers.Key{{Algorithm: "RSA", MinSize: 2048, MaxSize: 8192}, {Algorithm: "ECDSA", MinSize: 256, MaxSize: 521}, {Algorithm: "Ed25519"}}
 	want := &signers.Configuration{
-		TypeMeta: metav1.TypeMeta{APIVersion: "pinnace.dev/v1alpha1", Kind: "SignersConfiguration"},
+		APIVersion: "pinnace.dev/v1alpha1", Kind: "SignersConfiguration",
 		Authorities: []signers.Authority{
 			{Name: "corporate", CertificateFile: "a", KeyFile: "b"}, {Name: "devices", KeyAlgorithm: "ECDSA", KeySize: 256},
 			{Name: "old", KeyAlgorithm: "RSA", KeySize: 3072}, {Name: "new", KeyAlgorithm: "Ed25519"},

@@ -53,7 +53,7 @@ func newAuthority(name string, certificates []*x509.Certificate, key crypto.Sign
 	if good := signers.DefaultKeys(); !isAllowed(certs.KeyTypeOf(ca.PublicKey), good) {
 		return nil, fmt.Errorf("the CA key is %s, but must be one of: %s", certs.KeyTypeOf(ca.PublicKey), describe(good))
 	}
-	a := &authority{CA: certs.CA{Chain: certificates, Signer: key}, name: name, maxPathLen: -1}
+	a := &authority{Chain: certificates, Signer: key, name: name, maxPathLen: -1}
 	for i, certificate := range certificates {
 		if err := a.add(i, certificate); err != nil {
 			return nil, err

@@ -11,7 +11,6 @@ import (
 
 	"k8s.io/apiserver/pkg/authentication/user"
 
-	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
@@ -43,7 +42,7 @@ func (s *Signer) MayGrantLogins() bool {
 
 // GrantsLogins reports whether this server or its cluster may accept client certificates from the CA with a chain.
 func (s *Signers) GrantsLogins(chain []*x509.Certificate) bool {
-	a, roots := &authority{CA: certs.CA{Chain: chain}, complete: isRoot(chain[len(chain)-1])}, s.clientCAs()
+	a, roots := &authority{Chain: chain, complete: isRoot(chain[len(chain)-1])}, s.clientCAs()
 	return a.chainsTo(roots, s.clock.Now()) || a.mayChainTo(roots)
 }
 

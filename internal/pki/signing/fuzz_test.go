@@ -15,7 +15,6 @@ import (
 	"testing"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -78,7 +77,7 @@ func FuzzSign(f *testing.F) {
 	f.Fuzz(func(t *testing.T, request []byte, usage string, seconds int32) {
 		for _, signerName := range []string{"example.com/robots", apiServerClient, kubeletClient, kubeletServing, legacyUnknown} {
 			checkSigned(t, s, &certificatesv1.CertificateSigningRequest{
-				ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "1"},
+				Name: "x", ResourceVersion: "1",
 				Spec: certificatesv1.CertificateSigningRequestSpec{
 					Request: request, SignerName: signerName, Usages: []certificatesv1.KeyUsage{certificatesv1.KeyUsage(usage)}, ExpirationSeconds: &seconds,
 				},
@@ -112,7 +111,7 @@ func FuzzSignedRequest(f *testing.F) {
 		}
 		for _, signerName := range []string{"example.com/robots", apiServerClient, legacyUnknown} {
 			checkSigned(t, s, &certificatesv1.CertificateSigningRequest{
-				ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "1"},
+				Name: "x", ResourceVersion: "1",
 				Spec: certificatesv1.CertificateSigningRequestSpec{
 					Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: raw}),
 					SignerName: signerName, Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth},

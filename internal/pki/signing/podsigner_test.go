@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
@@ -28,7 +27,7 @@ const podSignerFields = "signerName: example.com/pods, authority: pods, trustDom
 func podRequest(t *testing.T) *certificatesv1.PodCertificateRequest {
 	t.Helper()
 	stub := request{uris: []string{"spiffe://example.com/ns/other/sa/other"}, dnsNames: []string{"other.example.com"}}.csr(t).Spec.Request
-	return &certificatesv1.PodCertificateRequest{ObjectMeta: metav1.ObjectMeta{Namespace: "shop"}, Spec: certificatesv1.PodCertificateRequestSpec{
+	return &certificatesv1.PodCertificateRequest{Namespace: "shop", Spec: certificatesv1.PodCertificateRequestSpec{
 		SignerName: "example.com/pods", PodName: "web-1", ServiceAccountName: "web", NodeName: "node-1", StubPKCS10Request: der(t, stub),
 	}}
 }

@@ -19,7 +19,6 @@ import (
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
@@ -92,7 +91,7 @@ func (r request) csr(t testing.TB) *certificatesv1.CertificateSigningRequest {
 	der, err := x509.CreateCertificateRequest(rand.Reader, template, keys[r.key]())
 	require.NoError(t, err)
 	csr := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "x"},
+		Name: "x",
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),
 			SignerName: r.signerName, Usages: r.usages, Username: r.username, Groups: r.groups, Extra: r.extra,

@@ -25,8 +25,8 @@ func (c *Cluster) User(name string, groups ...string) (*rest.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Config{Host: c.host, QPS: -1, TLSClientConfig: rest.TLSClientConfig{
-		CAData: c.bundle.CA.CertPEM, CertData: client.CertPEM, KeyData: client.KeyPEM}}, nil
+	return &rest.Config{Host: c.host, QPS: -1,
+		CAData: c.bundle.CA.CertPEM, CertData: client.CertPEM, KeyData: client.KeyPEM}, nil
 }
 
 // Kubeconfig is the path of an administrator's kubeconfig.
@@ -43,7 +43,7 @@ func (c *Cluster) ServiceAccountToken(ctx context.Context, namespace, name strin
 	if err != nil {
 		return nil, fmt.Errorf("requesting a token for service account %s/%s: %w", namespace, name, err)
 	}
-	return &rest.Config{Host: c.host, QPS: -1, BearerToken: request.Status.Token, TLSClientConfig: rest.TLSClientConfig{CAData: c.bundle.CA.CertPEM}}, nil
+	return &rest.Config{Host: c.host, QPS: -1, BearerToken: request.Status.Token, CAData: c.bundle.CA.CertPEM}, nil
 }
 
 // WriteKubeconfig writes a client configuration to a kubeconfig file. config must come from Cluster.User or
@@ -67,7 +67,7 @@ func (c *Cluster) Route(ctx context.Context, namespace, service string, port int
 	if err != nil {
 		return err
 	}
-	_, err = client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
+	_, err = client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{Name: namespace}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("creating namespace %s: %w", namespace, err)
 	}
@@ -76,7 +76,7 @@ func (c *Cluster) Route(ctx context.Context, namespace, service string, port int
 	if err := services.Delete(ctx, service, metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("replacing service %s/%s: %w", namespace, service, err)
 	}
-	_, err = services.Create(ctx, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: service}, Spec: corev1.ServiceSpec{
+	_, err = services.Create(ctx, &corev1.Service{Name: service, Spec: corev1.ServiceSpec{
 		Type: corev1.ServiceTypeExternalName, ExternalName: "localhost", Ports: []corev1.ServicePort{{Port: int32(port)}},
 	}}, metav1.CreateOptions{})
 	if err != nil {

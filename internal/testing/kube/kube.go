@@ -315,8 +315,8 @@ func (c *Cluster) Stop(ctx context.Context) error {
 		errs = append(errs, c.client.Close())
 		c.client = nil
 	}
-	for i := len(c.processes) - 1; i >= 0; i-- {
-		errs = append(errs, c.processes[i].stop(ctx))
+	for _, v := range slices.Backward(c.processes) {
+		errs = append(errs, v.stop(ctx))
 	}
 	c.processes, c.etcd, c.members, c.server = nil, nil, nil, nil
 	for _, port := range c.ports {

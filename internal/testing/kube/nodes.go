@@ -36,8 +36,8 @@ func (c *Cluster) SimulateNodes(ctx context.Context, count int) (stop func(), er
 	}
 	for i := range count {
 		node, err := client.CoreV1().Nodes().Create(ctx, &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(nodePrefix, i), Labels: map[string]string{corev1.LabelOSStable: "linux"}},
-			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
+			Name: fmt.Sprint(nodePrefix, i), Labels: map[string]string{corev1.LabelOSStable: "linux"},
+			Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
 		}, metav1.CreateOptions{})
 		if err != nil {
 			return nil, err
@@ -81,7 +81,7 @@ func advancePod(ctx context.Context, client kubernetes.Interface, pod *corev1.Po
 		return pods.Delete(ctx, pod.Name, *metav1.NewDeleteOptions(0))
 	case pod.Spec.NodeName == "":
 		if node := targetNode(pod); node != "" {
-			binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
+			binding := &corev1.Binding{Name: pod.Name, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
 			return pods.Bind(ctx, binding, metav1.CreateOptions{})
 		}
 	case pod.Status.Phase == corev1.PodPending && !slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Image == missingImage }):

@@ -92,7 +92,7 @@ func checkServiceAccountToken(t *testing.T, cluster *Cluster, client kubernetes.
 	if _, err := cluster.ServiceAccountToken(t.Context(), "default", "robot"); !apierrors.IsNotFound(err) {
 		t.Errorf("got %v for a missing service account, want NotFound", err)
 	}
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "robot"}}
+	account := &corev1.ServiceAccount{Name: "robot"}
 	if _, err := client.CoreV1().ServiceAccounts("default").Create(t.Context(), account, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func signsCertificates(t *testing.T, cluster *Cluster, client kubernetes.Interfa
 	require.NoError(t, err)
 	requests := client.CertificatesV1().CertificateSigningRequests()
 	request, err := requests.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "alice"},
+		Name: "alice",
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),
 			SignerName: certificatesv1.KubeAPIServerClientSignerName, Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth},

@@ -9,6 +9,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -159,9 +160,7 @@ func (p *player) steps(scope *scope, steps []*Step) error {
 			inner := scope.withVariables(values)
 			if len(cases) == 1 {
 				inner = scope
-				for name, value := range values {
-					inner.values[name] = value
-				}
+				maps.Copy(inner.values, values)
 			}
 			if err := p.step(inner, step); err != nil {
 				return fmt.Errorf("%s: %w", cmp.Or(inner.display(step.Name), "step"), err)

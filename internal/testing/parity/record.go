@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -44,7 +45,7 @@ func (e *Exchange) write(out *strings.Builder) {
 		out.WriteString(document.Format() + "\n")
 	}
 	if a.Text != "" {
-		for _, line := range strings.Split(a.Text, "\n") {
+		for line := range strings.SplitSeq(a.Text, "\n") {
 			out.WriteString("| " + line + "\n")
 		}
 	}
@@ -112,10 +113,8 @@ func isHeader(line string) bool {
 	if !found {
 		return false
 	}
-	for _, known := range comparedHeaders {
-		if name == known {
-			return true
-		}
+	if slices.Contains(comparedHeaders, name) {
+		return true
 	}
 	return name == "Etag"
 }

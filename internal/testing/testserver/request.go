@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -102,9 +103,7 @@ func Open(t *testing.T, req Request) *http.Response {
 	if req.Body != nil {
 		request.Header.Set("Content-Type", OrDefault(req.ContentType, ContentJSON))
 	}
-	for name, values := range req.Header {
-		request.Header[name] = values
-	}
+	maps.Copy(request.Header, req.Header)
 	response, err := client.Do(request)
 	if err != nil {
 		t.Fatalf("%s %s: %v", req.Method, req.Path, err)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	upstream "k8s.io/kubernetes/pkg/apis/apps"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/apps/v1"
 
@@ -108,7 +107,7 @@ func TestNormalizeDaemonSetOfBookmark(t *testing.T) {
 	t.Parallel()
 	got := &appsv1.DaemonSet{}
 	require.NoError(t, apps.NormalizeDaemonSet(got))
-	want := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: generation("0")}}
+	want := &appsv1.DaemonSet{Annotations: generation("0")}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("bookmark (-want +got):\n%s", diff)
 	}

@@ -36,7 +36,7 @@ func daemonSet(t *testing.T, change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 // rawDaemonSet is like daemonSet, but skips defaulting and normalization.
 func rawDaemonSet(change func(*appsv1.DaemonSet)) *appsv1.DaemonSet {
 	ds := &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "d", Namespace: "t", ResourceVersion: "1"},
+		Name: "d", Namespace: "t", ResourceVersion: "1",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}},
 			Template: corev1.PodTemplateSpec{

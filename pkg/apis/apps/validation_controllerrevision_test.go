@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	upstream "k8s.io/kubernetes/pkg/apis/apps"
 	upstreamv1 "k8s.io/kubernetes/pkg/apis/apps/v1"
@@ -21,9 +20,9 @@ import (
 
 func revision(change func(*appsv1.ControllerRevision)) *appsv1.ControllerRevision {
 	r := &appsv1.ControllerRevision{
-		ObjectMeta: metav1.ObjectMeta{Name: "r", Namespace: "t", ResourceVersion: "1"},
-		Data:       runtime.RawExtension{Raw: []byte(`{"a":1}`)},
-		Revision:   1,
+		Name: "r", Namespace: "t", ResourceVersion: "1",
+		Data:     runtime.RawExtension{Raw: []byte(`{"a":1}`)},
+		Revision: 1,
 	}
 	if change != nil {
 		change(r)

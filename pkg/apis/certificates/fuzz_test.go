@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	upstreamvalidation "k8s.io/kubernetes/pkg/apis/certificates/validation"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
@@ -36,7 +35,7 @@ func FuzzRequest(f *testing.F) {
 	seed(f, "*.csr.pem")
 	f.Fuzz(func(t *testing.T, request []byte) {
 		csr := &certificatesv1.CertificateSigningRequest{
-			ObjectMeta: metav1.ObjectMeta{Name: "x"},
+			Name: "x",
 			Spec: certificatesv1.CertificateSigningRequestSpec{
 				Request: request, SignerName: "example.com/robot", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth},
 			},
@@ -52,8 +51,8 @@ func FuzzCertificate(f *testing.F) {
 	seed(f, "*.cert.pem")
 	f.Fuzz(func(t *testing.T, certificate []byte) {
 		before := &certificatesv1.CertificateSigningRequest{
-			ObjectMeta: metav1.ObjectMeta{Name: "x", ResourceVersion: "1"},
-			Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/robot", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}},
+			Name: "x", ResourceVersion: "1",
+			Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: "example.com/robot", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageClientAuth}},
 		}
 		after := before.DeepCopy()
 		after.Status.Certificate = certificate

@@ -28,7 +28,7 @@ func newScheme(t *testing.T, function func(*rbacv1beta1.Role, *rbacv1.Role) erro
 func TestListsAreConvertedByItem(t *testing.T) {
 	name, page := metav1.ObjectMeta{Name: "a"}, metav1.ListMeta{ResourceVersion: "7", Continue: "next"}
 	in := &rbacv1beta1.RoleList{ListMeta: page, Items: []rbacv1beta1.Role{
-		{TypeMeta: metav1.TypeMeta{Kind: "Role"}, ObjectMeta: name, Rules: []rbacv1beta1.PolicyRule{{Verbs: []string{"get"}}}},
+		{Kind: "Role", ObjectMeta: name, Rules: []rbacv1beta1.PolicyRule{{Verbs: []string{"get"}}}},
 	}}
 	got := &rbacv1.RoleList{}
 	require.NoError(t, newScheme(t, convert.JSON).Convert(in, got, nil))
@@ -39,7 +39,7 @@ func TestListsAreConvertedByItem(t *testing.T) {
 }
 
 func TestConvertedObjectSharesTheUID(t *testing.T) {
-	in, out := &rbacv1beta1.Role{ObjectMeta: metav1.ObjectMeta{UID: "1234"}}, &rbacv1.Role{}
+	in, out := &rbacv1beta1.Role{UID: "1234"}, &rbacv1.Role{}
 	require.NoError(t, newScheme(t, convert.JSON).Convert(in, out, nil))
 	if unsafe.StringData(string(in.UID)) != unsafe.StringData(string(out.UID)) {
 		t.Errorf("the UID %q is a new string, so the list cache would never find the object", out.UID)
@@ -52,11 +52,11 @@ func TestFunctionGetsACopyOfANonEmptyObject(t *testing.T) {
 		clear(in.Labels)
 		return failure
 	})
-	out := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "stale"}}
+	out := &rbacv1.Role{Name: "stale"}
 	if err := scheme.Convert(&rbacv1beta1.Role{}, out, nil); err != nil || out.Name != "" {
 		t.Errorf("an empty object became %v, %v", out, err)
 	}
-	in := &rbacv1beta1.RoleList{Items: []rbacv1beta1.Role{{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}}}}
+	in := &rbacv1beta1.RoleList{Items: []rbacv1beta1.Role{{Labels: map[string]string{"a": "b"}}}}
 	if err := scheme.Convert(in, &rbacv1.RoleList{}, nil); !errors.Is(err, failure) || len(in.Items[0].Labels) != 1 {
 		t.Errorf("got %v, and the input is now %v", err, in)
 	}

@@ -29,7 +29,6 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers upstream's types
 	upstream "k8s.io/kubernetes/pkg/apis/core/v1"
 	corevalidation "k8s.io/kubernetes/pkg/apis/core/validation"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
@@ -41,8 +40,8 @@ const randomTemplates = 150
 // valid returns a valid template that has not been defaulted. The change callback customizes it.
 func valid(change func(*corev1.PodTemplateSpec)) *corev1.PodTemplateSpec {
 	t := &corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"app": "x"}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "img:1"}}},
+		Labels: map[string]string{"app": "x"},
+		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "img:1"}}},
 	}
 	if change != nil {
 		change(t)
@@ -106,8 +105,8 @@ func fixedTemplates() map[string]*corev1.PodTemplateSpec {
 			}}}}
 		}),
 		"fields of features that are off": valid(func(t *corev1.PodTemplateSpec) {
-			t.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: ptr.To("g")}
-			t.Spec.HostnameOverride = ptr.To("h")
+			t.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: new("g")}
+			t.Spec.HostnameOverride = new("h")
 			t.Spec.EvictionResponders = []corev1.EvictionResponder{{Name: "example.com/r"}}
 		}),
 		"too many eviction responders": valid(func(t *corev1.PodTemplateSpec) {
@@ -116,15 +115,13 @@ func fixedTemplates() map[string]*corev1.PodTemplateSpec {
 			}
 		}),
 		"ephemeral containers": valid(func(t *corev1.PodTemplateSpec) {
-			t.Spec.EphemeralContainers = []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "e", Image: "img"}}}
+			t.Spec.EphemeralContainers = []corev1.EphemeralContainer{{Name: "e", Image: "img"}}
 		}),
 		"invalid toleration": valid(func(t *corev1.PodTemplateSpec) {
 			t.Spec.Tolerations = []corev1.Toleration{{Key: "-", Operator: "Maybe", Effect: "NoWhere"}}
 		}),
 	}
-	for name, t := range defaultedTemplates(all) {
-		all[name] = t
-	}
+	maps.Copy(all, defaultedTemplates(all))
 	return all
 }
 
@@ -243,7 +240,7 @@ func TestDropDisabledFieldsOfOneTemplate(t *testing.T) {
 	with := func(annotations map[string]string) *corev1.PodTemplateSpec {
 		return valid(func(t *corev1.PodTemplateSpec) {
 			t.Annotations = annotations
-			t.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: ptr.To("g")}
+			t.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: new("g")}
 		})
 	}
 	for name, test := range map[string]struct {

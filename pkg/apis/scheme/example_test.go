@@ -8,7 +8,6 @@ import (
 	"os"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
@@ -24,7 +23,7 @@ func ExampleNew() {
 		return
 	}
 
-	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "agent-1"}, Revision: 1}
+	revision := &appsv1.ControllerRevision{Name: "agent-1", Revision: 1}
 	if err := s.Codecs.LegacyCodec(renamed).Encode(revision, os.Stdout); err != nil {
 		fmt.Println(err)
 	}

@@ -28,7 +28,7 @@ type internalTypes struct {
 func newInternalTypes(hub *runtime.Scheme, codecs serializer.CodecFactory, options []serializer.CodecFactoryOptionsMutator) internalTypes {
 	types := internalTypes{Scheme: runtime.NewScheme(), decoders: map[runtime.Decoder]runtime.Decoder{}, kinds: map[reflect.Type]schema.GroupVersionKind{}}
 	for gvk, goType := range hub.AllKnownTypes() {
-		obj, ok := reflect.New(goType).Interface().(runtime.Object)
+		obj, ok := reflect.TypeAssert[runtime.Object](reflect.New(goType))
 		if !ok || gvk.Version != runtime.APIVersionInternal {
 			continue
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -29,8 +28,8 @@ var (
 func unnormalized() *appsv1.DaemonSet {
 	one := intstr.FromInt32(1)
 	return &appsv1.DaemonSet{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"},
-		ObjectMeta: metav1.ObjectMeta{Name: "x", Annotations: map[string]string{appsv1.DeprecatedTemplateGeneration: "+07"}},
+		APIVersion: "apps/v1", Kind: "DaemonSet",
+		Name: "x", Annotations: map[string]string{appsv1.DeprecatedTemplateGeneration: "+07"},
 		Spec: appsv1.DaemonSetSpec{UpdateStrategy: appsv1.DaemonSetUpdateStrategy{
 			Type: appsv1.OnDeleteDaemonSetStrategyType, RollingUpdate: &appsv1.RollingUpdateDaemonSet{MaxUnavailable: &one},
 		}},
@@ -117,7 +116,7 @@ func TestConversionLeavesItsArgumentAsItIs(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	for name, convertor := range map[string]runtime.ObjectConvertor{"safe": s.Convertor, "unsafe": s.UnsafeConvertor} {
-		live := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: "x"}}
+		live := &appsv1.DaemonSet{Name: "x"}
 		converted, err := convertor.ConvertToVersion(live, appsV1)
 		require.NoError(t, err)
 		if kind := converted.GetObjectKind().GroupVersionKind(); kind != appsV1.WithKind("DaemonSet") {
@@ -161,7 +160,7 @@ func TestNormalizationErrorReachesTheCaller(t *testing.T) {
 	)
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
 	info := serializer(t, s.Requests, runtime.ContentTypeJSON)
-	unparsable := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{appsv1.DeprecatedTemplateGeneration: "seven"}}}
+	unparsable := &appsv1.DaemonSet{Annotations: map[string]string{appsv1.DeprecatedTemplateGeneration: "seven"}}
 	tests := map[string]func() (runtime.Object, error){
 		"decoding": func() (runtime.Object, error) {
 			obj, _, err := s.Requests.DecoderToVersion(info.Serializer, appsHub).Decode([]byte(body), nil, nil)
@@ -220,7 +219,7 @@ func TestDecodingErrorIsPassedThrough(t *testing.T) {
 func TestOtherObjectsAreLeftAlone(t *testing.T) {
 	t.Parallel()
 	s := newScheme(t, scheme.Native(groups()), scheme.Options{})
-	want := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "x"}}
+	want := &corev1.Namespace{Name: "x"}
 	hub := schema.GroupVersion{Version: runtime.APIVersionInternal}
 	got, err := s.Convertor.ConvertToVersion(want.DeepCopy(), hub)
 	require.NoError(t, err)
@@ -311,7 +310,7 @@ func TestStoredObjects(t *testing.T) {
 type sameUIDDecoder struct{}
 
 func (sameUIDDecoder) Decode([]byte, *schema.GroupVersionKind, runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
-	return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{UID: "uid"}}, new(appsV1.WithKind("DaemonSet")), nil
+	return &appsv1.DaemonSet{UID: "uid"}, new(appsV1.WithKind("DaemonSet")), nil
 }
 
 // The list cache tells the states of an object apart by the address of that string.

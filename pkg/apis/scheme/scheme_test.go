@@ -5,6 +5,7 @@ package scheme_test
 
 import (
 	"errors"
+	"maps"
 	"reflect"
 	"testing"
 
@@ -84,9 +85,7 @@ func hubTypes(group string, goTypes map[string]string) map[string]string {
 func merged(parts ...map[string]string) map[string]string {
 	out := map[string]string{}
 	for _, part := range parts {
-		for key, value := range part {
-			out[key] = value
-		}
+		maps.Copy(out, part)
 	}
 	return out
 }
@@ -290,7 +289,7 @@ func TestRenamedGroupIsWrittenUnderItsName(t *testing.T) {
 	t.Parallel()
 	gv := schema.GroupVersion{Group: "certificates.pinnace.dev", Version: "v1"}
 	s := newScheme(t, []scheme.Served{renameGroup(certificates.Group(), gv.Group)}, scheme.Options{})
-	data, err := runtime.Encode(s.Codecs.LegacyCodec(gv), &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "x"}})
+	data, err := runtime.Encode(s.Codecs.LegacyCodec(gv), &certificatesv1.CertificateSigningRequest{Name: "x"})
 	require.NoError(t, err)
 	if want := `{"kind":"CertificateSigningRequest","apiVersion":"certificates.pinnace.dev/v1","metadata":{"name":"x"},"spec":{"request":null,"signerName":""},"status":{}}` + "\n"; string(data) != want {
 		t.Errorf("got %s, want %s", data, want)

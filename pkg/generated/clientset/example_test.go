@@ -17,8 +17,8 @@ import (
 // This example lists the issued certificates. To use a real server, create the client with clientset.NewForConfig.
 func Example() {
 	var client clientset.Interface = fake.NewSimpleClientset(&pkiv1alpha1.IssuedCertificate{
-		ObjectMeta: metav1.ObjectMeta{Name: "3f1a6c0d9b2e4a57"},
-		Spec:       pkiv1alpha1.IssuedCertificateSpec{SerialNumber: "3f1a6c0d9b2e4a57", Subject: "CN=web", SignerName: "example.com/web"},
+		Name: "3f1a6c0d9b2e4a57",
+		Spec: pkiv1alpha1.IssuedCertificateSpec{SerialNumber: "3f1a6c0d9b2e4a57", Subject: "CN=web", SignerName: "example.com/web"},
 	})
 
 	list, err := client.PKIV1alpha1().IssuedCertificates().List(context.Background(), metav1.ListOptions{})

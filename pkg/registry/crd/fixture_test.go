@@ -25,7 +25,6 @@ import (
 	"k8s.io/apiserver/pkg/storage/names"
 	"k8s.io/kube-openapi/pkg/common"
 	"k8s.io/kube-openapi/pkg/validation/spec"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/pkg/apis/resource"
 	"github.com/pinnace-io/pinnace/pkg/registry"
@@ -109,7 +108,7 @@ func (l *Lamp) DeepCopyObject() runtime.Object {
 	l.ObjectMeta.DeepCopyInto(&out.ObjectMeta)
 	out.Spec.Plugs = slices.Clone(l.Spec.Plugs)
 	if l.Spec.Dimmed != nil {
-		out.Spec.Dimmed = ptr.To(*l.Spec.Dimmed)
+		out.Spec.Dimmed = new(*l.Spec.Dimmed)
 	}
 	return &out
 }
@@ -127,9 +126,9 @@ func (d *Desk) DeepCopyObject() runtime.Object {
 }
 
 // No test modifies the items of a list, or the drawers of a desk.
-func (l *LampList) DeepCopyObject() runtime.Object    { return ptr.To(*l) }
-func (l *OldLampList) DeepCopyObject() runtime.Object { return ptr.To(*l) }
-func (l *DeskList) DeepCopyObject() runtime.Object    { return ptr.To(*l) }
+func (l *LampList) DeepCopyObject() runtime.Object    { return new(*l) }
+func (l *OldLampList) DeepCopyObject() runtime.Object { return new(*l) }
+func (l *DeskList) DeepCopyObject() runtime.Object    { return new(*l) }
 
 const (
 	group      = "home.example.com"
@@ -360,10 +359,8 @@ func homeGroup() registry.Group {
 		},
 	}
 	return registry.Group{
-		Group: resource.Group{
-			Name: group, Version: "v1", StorageVersion: "v1", Install: install, Resources: resources,
-			Versions: []resource.Version{{Name: "v1"}, {Name: "v1beta1"}, {Name: "v1alpha1"}},
-		},
+		Name: group, Version: "v1", StorageVersion: "v1", Install: install, Resources: resources,
+		Versions: []resource.Version{{Name: "v1"}, {Name: "v1beta1"}, {Name: "v1alpha1"}},
 		Definitions: func(common.ReferenceCallback) map[string]common.OpenAPIDefinition {
 			const prefix = "github.com/pinnace-io/pinnace/pkg/registry/crd."
 			return map[string]common.OpenAPIDefinition{

@@ -50,7 +50,7 @@ func TestChangeMatchesItemsByMapKeys(t *testing.T) {
 	list := func(text string) any { return tree(t, "l: "+text)["l"] }
 	got := change{
 		document: list("[{port: 1, f: false}]"), before: list("[{port: 1}]"), after: list("[{port: 2}, {port: 1, x: 1}]"),
-		schema: &structuralschema.Structural{Extensions: structuralschema.Extensions{XListMapKeys: []string{"port"}}},
+		schema: &structuralschema.Structural{XListMapKeys: []string{"port"}},
 	}.apply()
 	if diff := cmp.Diff(list("[{port: 2}, {port: 1, f: false, x: 1}]"), got); diff != "" {
 		t.Error(diff)

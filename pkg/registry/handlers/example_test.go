@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
 )
@@ -20,7 +19,7 @@ type inventory struct{ machines []string }
 func (i inventory) List(_ context.Context, query handlers.Query) (nodes []corev1.Node, _ error) {
 	for _, name := range i.machines {
 		if query.Name == "" || query.Name == name {
-			nodes = append(nodes, corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
+			nodes = append(nodes, corev1.Node{Name: name})
 		}
 	}
 	return nodes, nil

@@ -106,7 +106,7 @@ func newRegistry(t *testing.T, scheme *runtime.Scheme, options generic.RESTOptio
 }
 
 func colored(name, color string) *object {
-	return &object{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, Labels: labels.Set{"color": color}}}
+	return &object{Namespace: "ns", Name: name, Labels: labels.Set{"color": color}}
 }
 
 func (f fixture) put(obj *object, dryRun ...string) error {

@@ -225,7 +225,7 @@ func TestStreamFlushesAndEnds(t *testing.T) {
 }
 
 func TestActionBodyAndResponse(t *testing.T) {
-	named := func(name string) *corev1.Secret { return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}} }
+	named := func(name string) *corev1.Secret { return &corev1.Secret{Name: name} }
 	for name, c := range map[string]struct {
 		bodyName string
 		response *corev1.Secret

@@ -58,7 +58,7 @@ func newStorage(t *testing.T) *storage.Storage {
 func newDaemonSet(name string) *appsv1.DaemonSet {
 	labels := map[string]string{"app": name}
 	ds := &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: "ns", Annotations: map[string]string{"kept": "yes"}},
+		Name: name, Namespace: "ns", Annotations: map[string]string{"kept": "yes"},
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{

@@ -102,13 +102,12 @@ func (r *REST[T]) Update(
 
 func (c Config[T]) scaleOf(obj runtime.Object) (*autoscalingv1.Scale, error) {
 	parent := obj.(T)
-	scale := &autoscalingv1.Scale{ObjectMeta: metav1.ObjectMeta{
+	scale := &autoscalingv1.Scale{
 		Name:              parent.GetName(),
 		Namespace:         parent.GetNamespace(),
 		UID:               parent.GetUID(),
 		ResourceVersion:   parent.GetResourceVersion(),
-		CreationTimestamp: parent.GetCreationTimestamp(),
-	}}
+		CreationTimestamp: parent.GetCreationTimestamp()}
 	scale.Spec.Replicas, scale.Status.Replicas = c.Replicas(parent)
 	if c.Selector != nil {
 		var err error

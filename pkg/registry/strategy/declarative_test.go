@@ -10,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/operation"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/endpoints/request"
@@ -35,8 +34,8 @@ func TestDeclarativeValidation(t *testing.T) {
 		}
 		return found
 	})
-	object := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "a"}}
-	old := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "b"}}
+	object := &corev1.Namespace{Name: "a"}
+	old := &corev1.Namespace{Name: "b"}
 	ctx := request.WithRequestInfo(t.Context(), &request.RequestInfo{APIVersion: "v1", Subresource: "status"})
 	for name, test := range map[string]struct {
 		old       runtime.Object

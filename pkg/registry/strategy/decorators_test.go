@@ -17,7 +17,7 @@ import (
 
 func TestGenerationComparesJSON(t *testing.T) {
 	revision := func(data string) *appsv1.ControllerRevision {
-		return &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Generation: 4}, Data: runtime.RawExtension{Raw: []byte(data)}}
+		return &appsv1.ControllerRevision{Generation: 4, Data: runtime.RawExtension{Raw: []byte(data)}}
 	}
 	s := strategy.WithGeneration(strategy.Default[*appsv1.ControllerRevision]{})
 	for data, want := range map[string]int64{`{"b":2, "a":1}`: 4, `{"a":1,"b":3}`: 5} {
@@ -32,9 +32,9 @@ func TestGenerationComparesJSON(t *testing.T) {
 func TestStatusSplit(t *testing.T) {
 	pod := func(generation int64, finalizer, spec, status string) *corev1.Pod {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Generation: generation, Finalizers: []string{finalizer}},
-			Spec:       corev1.PodSpec{NodeName: spec},
-			Status:     corev1.PodStatus{Message: status},
+			Generation: generation, Finalizers: []string{finalizer},
+			Spec:   corev1.PodSpec{NodeName: spec},
+			Status: corev1.PodStatus{Message: status},
 		}
 	}
 	old, sent := pod(7, "old", "old", "old"), pod(7, "new", "new", "new")

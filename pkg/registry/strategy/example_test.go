@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
@@ -41,7 +40,7 @@ func Example() {
 	ctx := context.Background()
 	s := strategy.WithGeneration(strategy.WithoutStatus(Strategy{}))
 
-	old := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Status: appsv1.DeploymentStatus{Replicas: 3}}
+	old := &appsv1.Deployment{Name: "web", Status: appsv1.DeploymentStatus{Replicas: 3}}
 	s.PrepareForCreate(ctx, old)
 	fmt.Println("create:", old.Generation, old.Status.Replicas, s.Validate(ctx, old))
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/strategy"
 )
@@ -26,9 +25,9 @@ func TestBaseDefaults(t *testing.T) {
 	t.Parallel()
 	object := func(label string) *corev1.Namespace {
 		return &corev1.Namespace{
-			ObjectMeta: metav1.ObjectMeta{Name: "x", Labels: map[string]string{"a": label}, Generation: 3},
-			Spec:       corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{"f"}},
-			Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
+			Name: "x", Labels: map[string]string{"a": label}, Generation: 3,
+			Spec:   corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{"f"}},
+			Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
 		}
 	}
 	var base strategy.Base[*corev1.Namespace]

@@ -21,7 +21,7 @@ func ExampleFieldColumns() {
 		Value:      func(pod *corev1.Pod) any { return pod.Spec.NodeName },
 	})
 
-	cells := columns.Cells(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web", CreationTimestamp: created}, Spec: corev1.PodSpec{NodeName: "node-1"}})
+	cells := columns.Cells(&corev1.Pod{Name: "web", CreationTimestamp: created, Spec: corev1.PodSpec{NodeName: "node-1"}})
 	for i, column := range columns.Definitions() {
 		fmt.Printf("%s: %v\n", column.Name, cells[i])
 	}

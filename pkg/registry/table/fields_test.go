@@ -23,7 +23,7 @@ func TestFieldColumns(t *testing.T) {
 		fields = append(fields, table.Field[*metav1.PartialObjectMetadata]{Value: func(*metav1.PartialObjectMetadata) any { return value }})
 	}
 	columns := table.FieldColumns(clocktesting.NewFakePassiveClock(created.Add(5*time.Minute)), fields...)
-	cells := columns.Cells(&metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "a", CreationTimestamp: created}})
+	cells := columns.Cells(&metav1.PartialObjectMetadata{Name: "a", CreationTimestamp: created})
 	if diff := cmp.Diff([]any{"a", nil, int64(3), "5m", nil, "1s", "1Gi", "80", "5m"}, cells); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -49,8 +49,8 @@ func (redactingColumns) Metadata(ns *corev1.Namespace) *corev1.Namespace {
 
 func namespace(name string) corev1.Namespace {
 	return corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "7", SelfLink: "/api/v1/namespaces/" + name, Annotations: map[string]string{"a": "b"}},
-		Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
+		Name: name, ResourceVersion: "7", SelfLink: "/api/v1/namespaces/" + name, Annotations: map[string]string{"a": "b"},
+		Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
 	}
 }
 
@@ -85,8 +85,8 @@ func TestConvertorMatchesUpstream(t *testing.T) {
 		options runtime.Object
 	}{
 		"a single object: its resourceVersion":         {obj: &one, options: &metav1.TableOptions{}},
-		"a list: resourceVersion, continue, remaining": {obj: &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "9", Continue: "next", RemainingItemCount: &left, SelfLink: "/x"}, Items: []corev1.Namespace{one, two}}, options: &metav1.TableOptions{}},
-		"an empty list has empty, non-nil rows":        {obj: &corev1.NamespaceList{ListMeta: metav1.ListMeta{ResourceVersion: "9"}}, options: &metav1.TableOptions{}},
+		"a list: resourceVersion, continue, remaining": {obj: &corev1.NamespaceList{ResourceVersion: "9", Continue: "next", RemainingItemCount: &left, SelfLink: "/x", Items: []corev1.Namespace{one, two}}, options: &metav1.TableOptions{}},
+		"an empty list has empty, non-nil rows":        {obj: &corev1.NamespaceList{ResourceVersion: "9"}, options: &metav1.TableOptions{}},
 		"noHeaders omits the column definitions":       {obj: &one, options: &metav1.TableOptions{NoHeaders: true}},
 		"noHeaders with an empty list":                 {obj: &corev1.NamespaceList{}, options: &metav1.TableOptions{NoHeaders: true}},
 		"no options":                                   {obj: &one},

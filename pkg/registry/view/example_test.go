@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -30,8 +29,8 @@ func Example() {
 		return nil
 	}
 	stored := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Name: "web", Labels: map[string]string{"owner": "alice"}},
-		Data:       map[string]string{"host": "web.example", "token": "1234"},
+		Name: "web", Labels: map[string]string{"owner": "alice"},
+		Data: map[string]string{"host": "web.example", "token": "1234"},
 	}
 
 	for _, name := range []string{"alice", "auditor", "bob"} {

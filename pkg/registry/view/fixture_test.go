@@ -58,7 +58,7 @@ func object(t *testing.T, text string) *corev1.ConfigMap {
 	name, pairs, _ := strings.Cut(text, " ")
 	set, err := labels.ConvertSelectorToLabelsMap(pairs)
 	require.NoError(t, err)
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name, UID: types.UID(name), Labels: set}}
+	return &corev1.ConfigMap{Namespace: "ns", Name: name, UID: types.UID(name), Labels: set}
 }
 
 // summary is the inverse of object.

@@ -84,8 +84,7 @@ func validateSigners(path string) []error {
 }
 
 func splitErrors(err error) []error {
-	var several utilerrors.Aggregate
-	if errors.As(err, &several) {
+	if several, ok := errors.AsType[utilerrors.Aggregate](err); ok {
 		return several.Errors()
 	}
 	// Split only errors from errors.Join. One from fmt.Errorf with several %w verbs has the same method, but also text of its own.

@@ -15,7 +15,6 @@ import (
 	"testing"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/cmd/pinnace/app"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
@@ -114,8 +113,8 @@ func signForPod(t *testing.T, path string) []byte {
 	request, _ := pemRequest(t, "")
 	stub, _ := pem.Decode(request)
 	issued, err := loaded.PodSigners()[0].Issue(&certificatesv1.PodCertificateRequest{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop"},
-		Spec:       certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods", ServiceAccountName: "web", StubPKCS10Request: stub.Bytes},
+		Namespace: "shop",
+		Spec:      certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods", ServiceAccountName: "web", StubPKCS10Request: stub.Bytes},
 	})
 	require.NoError(t, err)
 	return issued.Chain

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"path/filepath"
 	"strconv"
@@ -71,9 +72,7 @@ func open(t *testing.T, config *rest.Config, c call) *http.Response {
 	if c.body != "" {
 		request.Header.Set("Content-Type", orDefault(c.contentType, jsonType))
 	}
-	for name, values := range c.header {
-		request.Header[name] = values
-	}
+	maps.Copy(request.Header, c.header)
 	response, err := client.Do(request)
 	if err != nil {
 		t.Fatalf("%s %s: %v", request.Method, c.path, err)
@@ -158,8 +157,8 @@ func direct(t *testing.T) *rest.Config {
 	ca, _, err := unstructured.NestedString(found.Object, "spec", "caBundle")
 	require.NoError(t, err)
 	port, _ := service["port"].(int64)
-	return &rest.Config{Host: "https://127.0.0.1:" + strconv.FormatInt(port, 10), QPS: -1, TLSClientConfig: rest.TLSClientConfig{
-		CAData: decodeBase64(t, ca), ServerName: service["name"].(string) + "." + service["namespace"].(string) + ".svc"}}
+	return &rest.Config{Host: "https://127.0.0.1:" + strconv.FormatInt(port, 10), QPS: -1,
+		CAData: decodeBase64(t, ca), ServerName: service["name"].(string) + "." + service["namespace"].(string) + ".svc"}
 }
 
 func randomName(t *testing.T) string {
@@ -221,7 +220,7 @@ func startServer(t *testing.T, args ...string) (*rest.Config, error) {
 	})
 	ready, cancel := context.WithTimeout(t.Context(), require.Timeout)
 	defer cancel()
-	return &rest.Config{Host: s.URL(), QPS: -1, TLSClientConfig: rest.TLSClientConfig{CAData: files.CA.CertPEM}}, s.WaitReady(ready)
+	return &rest.Config{Host: s.URL(), QPS: -1, CAData: files.CA.CertPEM}, s.WaitReady(ready)
 }
 
 // grant gives users cluster-wide RBAC permissions and waits until kube-apiserver enforces them. Call it before a user's first
@@ -231,7 +230,7 @@ func grant(t *testing.T, rules string, users ...string) {
 	config := admin(t)
 	client, err := kubernetes.NewForConfig(config)
 	require.NoError(t, err)
-	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{GenerateName: unique(t) + "-"}}
+	role := &rbacv1.ClusterRole{GenerateName: unique(t) + "-"}
 	require.NoError(t, yaml.Unmarshal([]byte("["+rules+"]"), &role.Rules))
 	// Add a rule for a unique URL to the role. Once a user may access that URL, the role's other rules are also in effect.
 	marker := randomName(t)
@@ -239,7 +238,7 @@ func grant(t *testing.T, rules string, users ...string) {
 	if role, err = client.RbacV1().ClusterRoles().Create(t.Context(), role, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	binding := &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: role.Name},
+	binding := &rbacv1.ClusterRoleBinding{Name: role.Name,
 		RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name}}
 	for _, user := range users {
 		binding.Subjects = append(binding.Subjects, rbacv1.Subject{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user})

@@ -145,7 +145,7 @@ func (k *kubelet) syncPod(ctx context.Context, pod *corev1.Pod) (err error) {
 	}
 	switch {
 	case pod.Spec.NodeName == "":
-		binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: serverNode}}
+		binding := &corev1.Binding{Name: pod.Name, Target: corev1.ObjectReference{Kind: "Node", Name: serverNode}}
 		return pods.Bind(ctx, binding, metav1.CreateOptions{})
 	case pod.DeletionTimestamp != nil && c == nil:
 		return pods.Delete(ctx, pod.Name, *metav1.NewDeleteOptions(0))

@@ -65,19 +65,17 @@ func (noteStrategy) NamespaceScoped() bool { return true }
 func noteGroup(name string, own *memstore.Memory[Note, *Note]) registry.Group {
 	newNote, newList := func() runtime.Object { return &Note{} }, func() runtime.Object { return &NoteList{} }
 	return registry.Group{
-		Group: resource.Group{
-			Name: name, Version: "v1",
-			Install: func(scheme *runtime.Scheme, gv schema.GroupVersion) error {
-				scheme.AddKnownTypes(gv, newNote(), newList())
-				scheme.AddKnownTypes(schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}, newNote(), newList())
-				metav1.AddToGroupVersion(scheme, gv)
-				return nil
-			},
-			Resources: []resource.Resource{{
-				Kind: "Note", Plural: "notes", Singular: "note", Namespaced: true, New: newNote, NewList: newList, Computed: own != nil,
-				Verbs: []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
-			}},
+		Name: name, Version: "v1",
+		Install: func(scheme *runtime.Scheme, gv schema.GroupVersion) error {
+			scheme.AddKnownTypes(gv, newNote(), newList())
+			scheme.AddKnownTypes(schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}, newNote(), newList())
+			metav1.AddToGroupVersion(scheme, gv)
+			return nil
 		},
+		Resources: []resource.Resource{{
+			Kind: "Note", Plural: "notes", Singular: "note", Namespaced: true, New: newNote, NewList: newList, Computed: own != nil,
+			Verbs: []string{"create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"},
+		}},
 		Storage: func(deps registry.Deps) (map[string]rest.Storage, error) {
 			rules, notes := noteStrategy{ObjectTyper: deps.Scheme, NameGenerator: names.SimpleNameGenerator}, schema.GroupResource{Group: name, Resource: "notes"}
 			store := &genericregistry.Store{
@@ -102,7 +100,7 @@ func noteDefinitions(ref common.ReferenceCallback) map[string]common.OpenAPIDefi
 			Schema: spec.Schema{SchemaProps: spec.SchemaProps{Type: []string{"object"}, Properties: properties}}, Dependencies: []string{dependency},
 		}
 	}
-	refer := func(model string) *spec.Schema { return &spec.Schema{SchemaProps: spec.SchemaProps{Ref: ref(model)}} }
+	refer := func(model string) *spec.Schema { return &spec.Schema{Ref: ref(model)} }
 	metadata, note := metav1.ObjectMeta{}.OpenAPIModelName(), Note{}.OpenAPIModelName()
 	return map[string]common.OpenAPIDefinition{
 		note:                          containing("metadata", *refer(metadata), metadata),

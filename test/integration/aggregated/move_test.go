@@ -47,7 +47,7 @@ func TestMoveFromTakeover(t *testing.T) {
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, r.stop()) })
 		return r, signingServer{host: h.config, group: group, namespace: ns, server: &rest.Config{
-			Host: "https://" + r.address, TLSClientConfig: rest.TLSClientConfig{CAData: serving.CA.CertPEM},
+			Host: "https://" + r.address, CAData: serving.CA.CertPEM,
 		}}.as(h.config)
 	}
 	crl := func(s signingServer) *x509.RevocationList {

@@ -241,7 +241,7 @@ func (s nativeServer) testSelfApproval(t *testing.T) {
 		}
 		require.NoError(t, err)
 		csr, err := csrs.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-			ObjectMeta: metav1.ObjectMeta{GenerateName: "csr-workload-"},
+			GenerateName: "csr-workload-",
 			Spec: certificatesv1.CertificateSigningRequestSpec{
 				Request: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}), SignerName: "mesh.test/shop", ExpirationSeconds: new(int32(86400)),
 				Usages: []certificatesv1.KeyUsage{"digital signature", "key encipherment", "server auth", "client auth"},

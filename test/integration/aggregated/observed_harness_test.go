@@ -189,22 +189,22 @@ func getBody(ctx context.Context, client *http.Client, url string) ([]byte, erro
 // createPod creates a pod with a podCertificate volume, and the request that its kubelet would send.
 func (c *observedCluster) createPod(ctx context.Context, name, signer string) error {
 	pod, err := c.client.CoreV1().Pods(workloadNamespace).Create(ctx, &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"app.kubernetes.io/name": "web"}},
+		Name: name, Labels: map[string]string{"app.kubernetes.io/name": "web"},
 		Spec: corev1.PodSpec{
 			NodeName:   "node",
 			Containers: []corev1.Container{{Name: "main", Image: "app", VolumeMounts: []corev1.VolumeMount{{Name: "tls", MountPath: "/tls"}}}},
-			Volumes: []corev1.Volume{{Name: "tls", VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
+			Volumes: []corev1.Volume{{Name: "tls", Projected: &corev1.ProjectedVolumeSource{
 				Sources: []corev1.VolumeProjection{{
 					PodCertificate: &corev1.PodCertificateProjection{SignerName: signer, KeyType: "ECDSAP256", CredentialBundlePath: "tls.pem"},
 				}},
-			}}}},
+			}}},
 		},
 	}, metav1.CreateOptions{})
 	if err != nil {
 		return err
 	}
 	_, err = c.client.CertificatesV1().PodCertificateRequests(workloadNamespace).Create(ctx, &certificatesv1.PodCertificateRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name, OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: name, UID: pod.UID}}},
+		Name: name, OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: name, UID: pod.UID}},
 		Spec: certificatesv1.PodCertificateRequestSpec{
 			SignerName: signer, PodName: name, PodUID: pod.UID, ServiceAccountName: "default", ServiceAccountUID: pod.UID,
 			NodeName: "node", NodeUID: pod.UID, StubPKCS10Request: c.stubCertificateRequest,

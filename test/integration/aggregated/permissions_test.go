@@ -117,7 +117,7 @@ func shippedKubeconfig(ctx context.Context, cluster *kube.Cluster, args ...strin
 		return "", err
 	}
 	client := kubernetes.NewForConfigOrDie(config)
-	_, err = client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}, metav1.CreateOptions{})
+	_, err = client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{Name: namespace}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return "", err
 	}

@@ -148,7 +148,7 @@ podSigners:
 		awaitText(t, admin(t), lease, "spec.holderIdentity", "") // wait until the first replica is the leader
 	}
 	s := signingServer{host: admin(t), group: renamedCertificates, namespace: ns, server: &rest.Config{
-		Host: "https://" + replicas[1].address, TLSClientConfig: rest.TLSClientConfig{CAData: serving.CA.CertPEM},
+		Host: "https://" + replicas[1].address, CAData: serving.CA.CertPEM,
 	}}.as(admin(t))
 
 	t.Run("approves and signs", func(t *testing.T) { s.wantIssued(t, s.request(t, "example.com/device")) })

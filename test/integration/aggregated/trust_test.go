@@ -234,7 +234,7 @@ func TestTrust(t *testing.T) {
 	needCluster(t)
 	authorizer := newWebhook(t)
 	webhookConfig := filepath.Join(t.TempDir(), "webhook")
-	webhookClient := &rest.Config{Host: authorizer.URL, TLSClientConfig: rest.TLSClientConfig{CAData: caPEM(authorizer.Server)}}
+	webhookClient := &rest.Config{Host: authorizer.URL, CAData: caPEM(authorizer.Server)}
 	require.NoError(t, kube.WriteKubeconfig(webhookConfig, webhookClient))
 	cluster := &kube.Cluster{Args: kube.KubeadmArgs("--requestheader-allowed-names=",
 		"--authorization-mode=Node,Webhook,RBAC", "--authorization-webhook-version=v1", "--authorization-webhook-config-file="+webhookConfig)}

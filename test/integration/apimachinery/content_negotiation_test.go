@@ -181,7 +181,7 @@ func protobufDeleteOptions(t *testing.T) []byte {
 	options := metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}}
 	raw, err := options.Marshal()
 	require.NoError(t, err)
-	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "DeleteOptions"}, Raw: raw}
+	unknown := runtime.Unknown{APIVersion: "v1", Kind: "DeleteOptions", Raw: raw}
 	data, err := unknown.Marshal()
 	require.NoError(t, err)
 	return append([]byte("k8s\x00"), data...)

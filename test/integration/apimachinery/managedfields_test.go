@@ -6,6 +6,7 @@ package apimachinery
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -43,9 +44,7 @@ func (s fixture) applyAs(t *testing.T, manager, name string, fields map[string]a
 	body := map[string]any{"apiVersion": s.apiVersion, "kind": s.kind, "metadata": map[string]any{"name": name}}
 	for key, value := range fields {
 		if key == "metadata" {
-			for key, value := range value.(map[string]any) {
-				body["metadata"].(map[string]any)[key] = value
-			}
+			maps.Copy(body["metadata"].(map[string]any), value.(map[string]any))
 			continue
 		}
 		body[key] = value

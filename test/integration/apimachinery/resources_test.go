@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"path"
 	"slices"
@@ -324,9 +325,7 @@ func everyResource(t *testing.T, body func(*testing.T, servedResource, example))
 // mergePatched returns a copy of the base object with the patch applied as a JSON merge patch.
 func mergePatched(base, patch map[string]any) map[string]any {
 	out := map[string]any{}
-	for key, value := range base {
-		out[key] = value
-	}
+	maps.Copy(out, base)
 	for key, value := range patch {
 		inner, ok := value.(map[string]any)
 		if old, was := out[key].(map[string]any); ok && was {
@@ -513,7 +512,7 @@ func checkReset(t *testing.T, c resetCase) {
 			t.Errorf("%s is reset by the endpoint, but has changed (-before +after):\n%s", path, diff)
 		}
 		var steps []any
-		for _, step := range strings.Split(path, ".") {
+		for step := range strings.SplitSeq(path, ".") {
 			steps = append(steps, step)
 		}
 		reset := fieldpath.NewSet(fieldpath.MakePathOrDie(steps...))

@@ -34,9 +34,7 @@ func (s fixture) emptyBookmark(version string, annotations map[string]any) map[s
 	metadata := map[string]any{"resourceVersion": version}
 	object := map[string]any{"kind": s.kind, "apiVersion": s.apiVersion, "metadata": metadata}
 	all := map[string]any{}
-	for key, value := range annotations {
-		all[key] = value
-	}
+	maps.Copy(all, annotations)
 	if s.kind == "DaemonSet" {
 		all["deprecated.daemonset.template.generation"] = "0"
 		object["spec"] = map[string]any{

@@ -159,7 +159,7 @@ func startTokenWebhook(t *testing.T, version string) (*httptest.Server, string) 
 	t.Cleanup(server.Close)
 	path := filepath.Join(t.TempDir(), "webhook.kubeconfig")
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
-	require.NoError(t, kube.WriteKubeconfig(path, &rest.Config{Host: server.URL + "/review", BearerToken: "caller", TLSClientConfig: rest.TLSClientConfig{CAData: ca}}))
+	require.NoError(t, kube.WriteKubeconfig(path, &rest.Config{Host: server.URL + "/review", BearerToken: "caller", CAData: ca}))
 	return server, "--authentication-token-webhook-config-file=" + path
 }
 

@@ -49,14 +49,14 @@ func TestApprovalByRule(t *testing.T) {
 	t.Parallel()
 	s := start(t, approving)
 	requester := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "requesters"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "Group", Name: "system:authenticated"}},
+		Name:     "requesters",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "Group", Name: "system:authenticated"}},
 	}
 	bootstrapper := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "bootstrappers"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:certificates.k8s.io:certificatesigningrequests:nodeclient"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "Group", Name: "bootstrappers"}},
+		Name:     "bootstrappers",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:certificates.k8s.io:certificatesigningrequests:nodeclient"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "Group", Name: "bootstrappers"}},
 	}
 	if _, err := s.client.RbacV1().ClusterRoleBindings().Create(t.Context(), requester, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
@@ -160,10 +160,9 @@ func TestApprovalOfRecreatedCSR(t *testing.T) {
 	made, err := signing.New(t.Context(), config, signing.Options{Dir: t.TempDir()})
 	require.NoError(t, err)
 	results := &approvalRecorder{CertificateSigningRequestInterface: s.requests, approvals: make(chan error, 10)}
-	controller := approver.New(approver.Config{Reviews: s.client.AuthorizationV1().SubjectAccessReviews(), Config: csr.Config{
+	controller := approver.New(approver.Config{Reviews: s.client.AuthorizationV1().SubjectAccessReviews(),
 		Requests: results, Informer: informer, Signers: func() *signing.Signers { return made },
-		Events: csr.NewEvents(record.NewFakeRecorder(10)), Metrics: csr.NewMetrics(),
-	}})
+		Events: csr.NewEvents(record.NewFakeRecorder(10)), Metrics: csr.NewMetrics()})
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go informer.RunWithContext(ctx)

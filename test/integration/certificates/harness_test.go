@@ -98,7 +98,7 @@ func newRequest(t *testing.T, name string, subject pkix.Name, dnsNames ...string
 	keyPEM, err := keyutil.MarshalPrivateKeyToPEM(key)
 	require.NoError(t, err)
 	return request{key: keyPEM, CertificateSigningRequest: &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),
 			SignerName: certificatesv1.KubeAPIServerClientSignerName,

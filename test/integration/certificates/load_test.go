@@ -65,9 +65,8 @@ func BenchmarkCleaning(b *testing.B) {
 		informer := informers.NewSharedInformerFactory(connect(b, config), 0).Certificates().V1().CertificateSigningRequests().Informer()
 		go informer.RunWithContext(ctx)
 		cache.WaitForCacheSync(ctx.Done(), informer.HasSynced)
-		controller := cleaner.New(cleaner.Config{Config: csr.Config{
-			Requests: requests, Informer: informer, Signers: func() *signing.Signers { return made }, Metrics: csr.NewMetrics(),
-		}})
+		controller := cleaner.New(cleaner.Config{
+			Requests: requests, Informer: informer, Signers: func() *signing.Signers { return made }, Metrics: csr.NewMetrics()})
 		var cleaning sync.WaitGroup
 		cleaning.Go(func() { controller.Run(ctx) })
 
@@ -175,7 +174,7 @@ func connect(b *testing.B, config *rest.Config) kubernetes.Interface {
 
 func daemonSet(name string) *appsv1.DaemonSet {
 	labels := map[string]string{"app": name}
-	return &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DaemonSetSpec{
+	return &appsv1.DaemonSet{Name: name, Spec: appsv1.DaemonSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{
 			ObjectMeta: metav1.ObjectMeta{Labels: labels},

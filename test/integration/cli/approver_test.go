@@ -54,7 +54,7 @@ func submitCSR(
 	der, err := x509.CreateCertificateRequest(nil, template, ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
 	require.NoError(t, err)
 	csr, err := csrs.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: "pinnace.dev/serving", Usages: []certificatesv1.KeyUsage{certificatesv1.UsageServerAuth}, ExpirationSeconds: seconds,
 			Request: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),

@@ -68,9 +68,9 @@ func startServer(t *testing.T, signers string) session {
 	ts.WriteFile(t, filepath.Join(dir, "signers.yaml"), signers)
 	config := ts.StartEnvironment(t, &envtest.Environment{DataDir: filepath.Join(dir, "data"), Args: []string{"--signers-config=" + filepath.Join(dir, "signers.yaml")}})
 	_, err := kubernetes.NewForConfigOrDie(config).RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "requesters"},
-		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.GroupKind, Name: "requesters"}},
+		Name:     "requesters",
+		RoleRef:  rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.GroupKind, Name: "requesters"}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	return session{kubeconfig: filepath.Join(dir, "data", "admin.kubeconfig")}

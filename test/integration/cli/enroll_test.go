@@ -260,7 +260,7 @@ func testTokenDifferences(t *testing.T, s session) {
 	require.NoError(t, err)
 	subject := pkix.Name{CommonName: "a.test", ExtraNames: []pkix.AttributeTypeAndValue{{Type: []int{2, 5, 4, 12}, Value: "boss"}}}
 	_, err = enrollment.TokenRequest{
-		Options: enrollment.Options{Report: report}, TTL: time.Hour, Template: &x509.CertificateRequest{Subject: subject, DNSNames: []string{"a.test"}},
+		Report: report, TTL: time.Hour, Template: &x509.CertificateRequest{Subject: subject, DNSNames: []string{"a.test"}},
 	}.Run(t.Context(), client)
 	require.NoError(t, err)
 	if got := messages.String(); strings.Count(got, "title=boss") != 1 {

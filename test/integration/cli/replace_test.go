@@ -202,8 +202,8 @@ func TestReplaceAndProvidedCAs(t *testing.T) {
 		// Simulate the ClusterTrustBundle that a pod signer leaves behind when it switches to another CA.
 		bundles := kubernetes.NewForConfigOrDie(config).CertificatesV1().ClusterTrustBundles()
 		bundle, err := bundles.Create(t.Context(), &certificatesv1.ClusterTrustBundle{
-			ObjectMeta: metav1.ObjectMeta{Name: "example.com:pods:web", Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace"}},
-			Spec:       certificatesv1.ClusterTrustBundleSpec{SignerName: "example.com/pods", TrustBundle: s.ok("ca bundle web", "BEGIN")},
+			Name: "example.com:pods:web", Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace"},
+			Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: "example.com/pods", TrustBundle: s.ok("ca bundle web", "BEGIN")},
 		}, metav1.CreateOptions{})
 		noError(t, err)
 		for range 2 {

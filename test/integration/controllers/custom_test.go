@@ -355,7 +355,7 @@ resources: [{resources: ["*.*"], providers: [{aesgcm: {keys: [{name: a, secret: 
 	emptied.add(member{name: "a", kind: emptied.defineWidgets()})
 	withAccount := newGraph(t, config)
 	_, err := kubernetes.NewForConfigOrDie(config).CoreV1().ServiceAccounts(withAccount.here).Create(t.Context(),
-		&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "a"}}, metav1.CreateOptions{})
+		&corev1.ServiceAccount{Name: "a"}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	stop()
 

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 
 	"k8s.io/client-go/rest"
@@ -27,8 +28,8 @@ func run(m *testing.M) (code int) {
 	ctx := context.Background()
 	var stops []func(context.Context) error
 	defer func() {
-		for i := len(stops) - 1; i >= 0; i-- {
-			if err := stops[i](ctx); err != nil {
+		for _, stop := range slices.Backward(stops) {
+			if err := stop(ctx); err != nil {
 				fmt.Fprintln(os.Stderr, "teardown failed:", err)
 				code = 1
 			}

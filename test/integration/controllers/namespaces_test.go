@@ -4,6 +4,7 @@
 package controllers
 
 import (
+	"maps"
 	"strings"
 	"testing"
 
@@ -140,9 +141,7 @@ func (g *graph) wantNamespaceConditions(wantConditions namespaceConditions) {
 	g.Helper()
 	want := emptyNamespaceConditions()
 	want["finalizers"] = "kubernetes"
-	for condition, text := range wantConditions {
-		want[condition] = text
-	}
+	maps.Copy(want, wantConditions)
 	require.Poll(g.T, func() string {
 		namespace, got := g.namespace(), namespaceConditions{}
 		finalizers, _, _ := unstructured.NestedStringSlice(namespace.Object, "spec", "finalizers")

@@ -193,7 +193,7 @@ func TestCSRFinalizers(t *testing.T) {
 		t.Run("propagation: "+about, func(t *testing.T) {
 			t.Parallel()
 			name, _ := ts.CreateCSR(t)
-			for _, query := range strings.Split(test.query, " ") {
+			for query := range strings.SplitSeq(test.query, " ") {
 				ts.MustSend(t, ts.Request{Method: http.MethodDelete, Path: ts.CSRPath(name) + query}, http.StatusOK)
 			}
 			if test.wantFinalizers == nil {

@@ -26,7 +26,7 @@ func csrProtobuf(t *testing.T, csr *certificatesv1.CertificateSigningRequest) []
 	t.Helper()
 	raw, err := csr.Marshal()
 	require.NoError(t, err)
-	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "certificates.k8s.io/v1", Kind: "CertificateSigningRequest"}, Raw: raw}
+	unknown := runtime.Unknown{APIVersion: "certificates.k8s.io/v1", Kind: "CertificateSigningRequest", Raw: raw}
 	data, err := unknown.Marshal()
 	require.NoError(t, err)
 	return append(bytes.Clone(ts.ProtobufMagic), data...)

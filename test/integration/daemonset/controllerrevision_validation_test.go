@@ -4,6 +4,7 @@
 package daemonset
 
 import (
+	"maps"
 	"net/http"
 	"testing"
 
@@ -86,9 +87,7 @@ func TestControllerRevisionCreateAccepted(t *testing.T) {
 			body := `{"apiVersion":"apps/v1","kind":"ControllerRevision","metadata":{"name":"r"},` + test.sent[1:]
 			got := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.RevisionsPath(ns), Body: body})
 			wantRevision(t, got, http.StatusCreated, ns, func(t *testing.T, object map[string]any) {
-				for key, value := range ts.FromYAML(t, test.want) {
-					object[key] = value
-				}
+				maps.Copy(object, ts.FromYAML(t, test.want))
 			})
 			wantWarnings(t, got, test.warnings...)
 			ts.WantUnchanged(t, got, ts.MustSend(t, ts.Get(ts.RevisionsPath(ns)+"/r")))

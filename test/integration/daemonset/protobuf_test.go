@@ -36,7 +36,7 @@ func TestDaemonSetProtobuf(t *testing.T) {
 	ds.Name, ds.ResourceVersion, ds.ManagedFields = "e", "", nil
 	raw, err := ds.Marshal()
 	require.NoError(t, err)
-	unknown := runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"}, Raw: raw}
+	unknown := runtime.Unknown{APIVersion: "apps/v1", Kind: "DaemonSet", Raw: raw}
 	data, err := unknown.Marshal()
 	require.NoError(t, err)
 	second := ts.Send(t, ts.Request{Method: http.MethodPost, Path: ts.DaemonSetsPath(ns), ContentType: ts.ContentProtobuf, Body: append(bytes.Clone(ts.ProtobufMagic), data...)})

@@ -79,7 +79,7 @@ func (p page) run(t *testing.T) string {
 		p.before(dir)
 	}
 	var args []string
-	for _, arg := range strings.Fields(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
+	for arg := range strings.FieldsSeq(strings.TrimPrefix(steps[serving].command, start+dataDir)) {
 		flag, value, hasValue := strings.Cut(arg, "=")
 		if !hasValue {
 			args = append(args, flag)

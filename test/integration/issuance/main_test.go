@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -65,8 +66,8 @@ func run(m *testing.M) (code int) {
 	}
 	stops := []func(context.Context) error{func(context.Context) error { return os.RemoveAll(dir) }}
 	defer func() {
-		for i := len(stops) - 1; i >= 0; i-- {
-			if err := stops[i](ctx); err != nil {
+		for _, stop := range slices.Backward(stops) {
+			if err := stop(ctx); err != nil {
 				fmt.Fprintln(os.Stderr, "teardown failed:", err)
 				code = 1
 			}
@@ -177,9 +178,9 @@ func (f files) complete(ctx context.Context, config *rest.Config, cluster *kube.
 	}
 	clean := func(ctx context.Context) error {
 		// Delay the cleaner's start so that its informer has synced before the first cleanup. The next cleanup is an hour later.
-		return cluster.StartControllerManager(ctx, append(args[:len(args):len(args)], "--controllers=csrcleaner", "--controller-start-interval=1s")...)
+		return cluster.StartControllerManager(ctx, append(slices.Clip(args), "--controllers=csrcleaner", "--controller-start-interval=1s")...)
 	}
-	signing := append(args[:len(args):len(args)], "--controllers=csrsigning,csrapproving", "--leader-elect", "--cluster-signing-cert-file=", "--cluster-signing-key-file=",
+	signing := append(slices.Clip(args), "--controllers=csrsigning,csrapproving", "--leader-elect", "--cluster-signing-cert-file=", "--cluster-signing-key-file=",
 		"--cluster-signing-kubelet-serving-cert-file="+f.servingCert, "--cluster-signing-kubelet-serving-key-file="+f.servingKey)
 	for _, signer := range []string{"kube-apiserver-client", "kubelet-client", "legacy-unknown"} {
 		signing = append(signing, "--cluster-signing-"+signer+"-cert-file="+filepath.Join(pkiDir, "ca.crt"), "--cluster-signing-"+signer+"-key-file="+filepath.Join(pkiDir, "ca.key"))
@@ -207,7 +208,7 @@ func bindNodeRoles(ctx context.Context, config *rest.Config) error {
 		{"system:certificates.k8s.io:certificatesigningrequests:selfnodeclient", "selfnodeclient", []string{nodesGroup}},
 	} {
 		binding := &rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{GenerateName: "nodes-"}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: grant.role},
+			GenerateName: "nodes-", RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: grant.role},
 		}
 		for _, group := range grant.groups {
 			binding.Subjects = append(binding.Subjects, rbacv1.Subject{APIGroup: rbacv1.GroupName, Kind: rbacv1.GroupKind, Name: group})

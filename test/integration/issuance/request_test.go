@@ -27,7 +27,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -69,13 +68,13 @@ func (r request) create(t *testing.T, client kubernetes.Interface) *certificates
 	der, err := x509.CreateCertificateRequest(rand.Reader, &r.template, key)
 	require.NoError(t, err)
 	csr := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"},
+		GenerateName: "test-",
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}), SignerName: r.signer, Usages: r.usages,
 		},
 	}
 	if r.seconds != 0 {
-		csr.Spec.ExpirationSeconds = ptr.To(r.seconds)
+		csr.Spec.ExpirationSeconds = new(r.seconds)
 	}
 	if csr, err = client.CertificatesV1().CertificateSigningRequests().Create(t.Context(), csr, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)

@@ -252,7 +252,7 @@ func directives(namespace string) map[string]hostileRequest {
 	fill := func(before, item, after string) string {
 		var out strings.Builder
 		out.WriteString(before)
-		for i := 0; i < 83_000; i++ {
+		for i := range 83_000 {
 			if i > 0 {
 				out.WriteByte(',')
 			}

@@ -143,7 +143,7 @@ func podOf(t *testing.T, object unstructured.Unstructured) *corev1.Pod {
 	}
 	for _, claim := range workload.Spec.VolumeClaimTemplates {
 		template.Spec.Volumes = append(template.Spec.Volumes, corev1.Volume{
-			Name: claim.Name, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+			Name: claim.Name, EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	}
 	out := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
 	out.Namespace, out.GenerateName = object.GetNamespace(), object.GetName()+"-"
@@ -203,7 +203,7 @@ func checkAccepted(t *testing.T, k tools, dir string) {
 // create creates a pod. It first creates the default ServiceAccount, which kube-controller-manager would normally create.
 func (k tools) create(t *testing.T, pod *corev1.Pod, dryRun ...string) error {
 	t.Helper()
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "default"}}
+	account := &corev1.ServiceAccount{Name: "default"}
 	_, err := k.admin.CoreV1().ServiceAccounts(pod.Namespace).Create(t.Context(), account, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		t.Fatal(err)

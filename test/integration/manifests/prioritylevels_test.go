@@ -66,7 +66,7 @@ func refuseDanglingFlowSchemas(t *testing.T, k tools) {
 	}))
 	t.Cleanup(server.Close)
 	_, err := k.admin.AdmissionregistrationV1().ValidatingWebhookConfigurations().Create(t.Context(), &admissionregistrationv1.ValidatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: "flow-control"},
+		Name: "flow-control",
 		Webhooks: []admissionregistrationv1.ValidatingWebhook{{
 			Name: "flow-control.example.com", AdmissionReviewVersions: []string{"v1"},
 			SideEffects: new(admissionregistrationv1.SideEffectClassNone), TimeoutSeconds: new(int32(30)),
@@ -75,12 +75,12 @@ func refuseDanglingFlowSchemas(t *testing.T, k tools) {
 			},
 			Rules: []admissionregistrationv1.RuleWithOperations{{
 				Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.Create, admissionregistrationv1.Update},
-				Rule:       admissionregistrationv1.Rule{APIGroups: []string{flowcontrolv1.GroupName}, APIVersions: []string{"v1"}, Resources: []string{"flowschemas"}},
+				APIGroups:  []string{flowcontrolv1.GroupName}, APIVersions: []string{"v1"}, Resources: []string{"flowschemas"},
 			}},
 		}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
-	dangling := &flowcontrolv1.FlowSchema{ObjectMeta: metav1.ObjectMeta{Name: "dangling"}}
+	dangling := &flowcontrolv1.FlowSchema{Name: "dangling"}
 	dangling.Spec.PriorityLevelConfiguration.Name = "absent"
 	require.Until(t, "a refusal of the webhook", func() bool {
 		_, err := flowControl.FlowSchemas().Create(t.Context(), dangling, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})

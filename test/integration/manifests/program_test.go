@@ -202,7 +202,7 @@ func (k tools) connectAPIServices(t *testing.T, port int) {
 	})
 	names, err := k.run(t, nil, "get", "apiservices", "--selector=app.kubernetes.io/name=pinnace", "--output=name")
 	require.NoError(t, err)
-	for _, name := range strings.Fields(string(names)) {
+	for name := range strings.FieldsSeq(string(names)) {
 		if _, err := k.run(t, nil, "patch", name, "--type=merge", fmt.Sprintf(`--patch={"spec": {"service": {"port": %d}}}`, port)); err != nil {
 			t.Fatal(err)
 		}

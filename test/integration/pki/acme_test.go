@@ -81,7 +81,7 @@ func (s server) tryACMECredential(t *testing.T, spec pkiv1alpha1.ACMECredentialS
 		spec.ExpirationTime = metav1.NewTime(time.Now().Add(time.Hour))
 	}
 	created, err := s.pki.ACMECredentials().Create(t.Context(),
-		&pkiv1alpha1.ACMECredential{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}, Spec: spec}, metav1.CreateOptions{})
+		&pkiv1alpha1.ACMECredential{GenerateName: "test-", Spec: spec}, metav1.CreateOptions{})
 	if err != nil {
 		return acmeCredential{}, err
 	}

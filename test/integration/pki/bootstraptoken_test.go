@@ -17,7 +17,7 @@ import (
 func (s server) withBootstrapToken(t *testing.T) server {
 	t.Helper()
 	_, err := s.kube.CoreV1().Secrets(metav1.NamespaceSystem).Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "bootstrap-token-abcdef"}, Type: corev1.SecretTypeBootstrapToken,
+		Name: "bootstrap-token-abcdef", Type: corev1.SecretTypeBootstrapToken,
 		StringData: map[string]string{"token-id": "abcdef", "token-secret": "0123456789abcdef", "usage-bootstrap-authentication": "true"},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)

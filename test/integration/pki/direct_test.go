@@ -148,7 +148,7 @@ signers: [{signerName: example.com/web, authority: web, selfRenewal: true, appro
 		}
 	})
 	t.Run("invalid", func(t *testing.T) {
-		_, err := s.pki.CertificateIssuances().Create(ctx, &pkiv1alpha1.CertificateIssuance{ObjectMeta: metav1.ObjectMeta{Name: "a/b"}}, metav1.CreateOptions{})
+		_, err := s.pki.CertificateIssuances().Create(ctx, &pkiv1alpha1.CertificateIssuance{Name: "a/b"}, metav1.CreateOptions{})
 		for _, want := range []string{`CertificateIssuance.pki.pinnace.dev "a/b" is invalid`, "spec.request", "spec.usages", "spec.signerName", "metadata.name"} {
 			if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want %q", err, want)

@@ -147,7 +147,7 @@ func generateKey(t *testing.T) crypto.Signer {
 func newToken(o order) (enrollauth.Token, *pkiv1alpha1.EnrollmentToken) {
 	secret := enrollauth.NewToken(ts.UniqueName("token"))
 	return secret, &pkiv1alpha1.EnrollmentToken{
-		TypeMeta: metav1.TypeMeta{APIVersion: "pki.pinnace.dev/v1alpha1", Kind: "EnrollmentToken"}, ObjectMeta: metav1.ObjectMeta{Name: secret.Name},
+		APIVersion: "pki.pinnace.dev/v1alpha1", Kind: "EnrollmentToken", Name: secret.Name,
 		Spec: tokenSpec{
 			SecretHash: secret.Hash(), ExpirationTime: metav1.NewTime(time.Now().Add(time.Hour)),
 			SignerName: o.signer, Subject: o.subject, SubjectAltNames: o.sans, Usages: o.usages, ExpirationSeconds: o.seconds, SelfRenewal: true,
@@ -318,7 +318,7 @@ func testTokenNeedsApprovalRights(t *testing.T, s server) {
 	wantStatus(t, err, http.StatusForbidden, "may not approve")
 
 	_, err = s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "mallory"}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:enrollment-token-issuer"},
+		Name: "mallory", RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:enrollment-token-issuer"},
 		Subjects: []rbacv1.Subject{{Kind: "User", Name: "mallory"}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
@@ -336,7 +336,7 @@ func testHoldersHaveNoLogin(t *testing.T, s server) {
 	own := s.withToken(secret).mustRequest(t, webOrder())
 	tokenUser, certificateUser := "pinnace:enrollment-token:"+secret.Name, "pinnace:certificate-holder:"+own.serial()
 	_, err := s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "holders"}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "cluster-admin"},
+		Name: "holders", RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "cluster-admin"},
 		Subjects: []rbacv1.Subject{{Kind: "User", Name: tokenUser}, {Kind: "User", Name: certificateUser}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)

@@ -125,7 +125,7 @@ func (s *site) loseData(lost func()) {
 func runAhead(t *testing.T, s *site) {
 	s.restart(func() { s.ahead = 200 * 24 * time.Hour })
 	for _, name := range []string{"01", "02"} {
-		expired := &pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: pkiv1alpha1.IssuedCertificateSpec{SerialNumber: name}}
+		expired := &pkiv1alpha1.IssuedCertificate{Name: name, Spec: pkiv1alpha1.IssuedCertificateSpec{SerialNumber: name}}
 		require.NoError(t, errorOf(s.pki.IssuedCertificates().Create(t.Context(), expired, metav1.CreateOptions{})))
 		require.Until(t, "a cleanup", func() bool { return len(s.records(t, "spec.serialNumber="+name)) == 0 })
 	}

@@ -71,7 +71,7 @@ signers:
 	})
 	t.Run("a token ends with its creator's login", func(t *testing.T) {
 		_, err := s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: "ivy"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: "ivy"}},
+			Name: "ivy", Subjects: []rbacv1.Subject{{Kind: "User", Name: "ivy"}},
 			RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:enrollment-token-issuer"},
 		}, metav1.CreateOptions{})
 		require.NoError(t, err)

@@ -263,8 +263,8 @@ func TestEveryWayIsTested(t *testing.T) {
 func (tr *trial) viaCSR() (machine, error) {
 	o, client := tr.order, tr.user.kube.CertificatesV1().CertificateSigningRequests()
 	csr, err := client.Create(tr.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: tr.name},
-		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: o.signer, Request: o.encode(tr.T), Usages: o.usages, ExpirationSeconds: o.seconds},
+		Name: tr.name,
+		Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: o.signer, Request: o.encode(tr.T), Usages: o.usages, ExpirationSeconds: o.seconds},
 	}, metav1.CreateOptions{})
 	if err != nil {
 		return machine{}, err

@@ -127,7 +127,7 @@ func (s server) approvedCSRForKey(t *testing.T, signer, name string, keyPEM []by
 	}
 	client := s.kube.CertificatesV1().CertificateSigningRequests()
 	created, err := client.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"},
+		GenerateName: "test-",
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: signer, Request: request, ExpirationSeconds: new(int32(600)), Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, usage},
 		},

@@ -27,14 +27,14 @@ import (
 const memoryLimitMiB = 256
 
 func secret(name string, size int) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string][]byte{"data": make([]byte, size)}}
+	return &corev1.Secret{Name: name, Data: map[string][]byte{"data": make([]byte, size)}}
 }
 
 func (s server) editor(t *testing.T, login credential) kubernetes.Interface {
 	t.Helper()
 	name := login.Subject.CommonName
 	_, err := s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: name}},
+		Name: name, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"}, Subjects: []rbacv1.Subject{{Kind: "User", Name: name}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	client := protobufClient(s.withCredential(login).config)

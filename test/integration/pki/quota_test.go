@@ -25,7 +25,7 @@ import (
 )
 
 func configMap(name string, size int) *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, BinaryData: map[string][]byte{"data": make([]byte, size)}}
+	return &corev1.ConfigMap{Name: name, BinaryData: map[string][]byte{"data": make([]byte, size)}}
 }
 
 // protobufClient returns a client that uses protobuf, which is much faster than JSON for large objects.
@@ -56,9 +56,9 @@ func TestFullDatabase(t *testing.T) {
 			ctx, s := t.Context(), connect(ts.StartProcess(t, t.TempDir(), flag(t)).Config)
 			alice := s.issue(t, loginSigner, "alice")
 			namespaces, configMaps, leases := s.kube.CoreV1().Namespaces(), protobufClient(s.config).CoreV1().ConfigMaps("full"), s.kube.CoordinationV1().Leases("full")
-			_, err := namespaces.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "full"}}, metav1.CreateOptions{})
+			_, err := namespaces.Create(ctx, &corev1.Namespace{Name: "full"}, metav1.CreateOptions{})
 			require.NoError(t, err)
-			lease, err := leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "leader"}}, metav1.CreateOptions{})
+			lease, err := leases.Create(ctx, &coordinationv1.Lease{Name: "leader"}, metav1.CreateOptions{})
 			require.NoError(t, err)
 			held := configMap("held", 900_000)
 			held.Finalizers = []string{"example.com/a", "example.com/b"}

@@ -224,7 +224,7 @@ func TestBackupHasNoPlaintextOfEncryptedSecrets(t *testing.T) {
 		count     = 20
 	)
 	secret := func(n int) *corev1.Secret {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("secret-", n)}, StringData: map[string]string{"password": strings.Repeat(plaintext, n*n)}}
+		return &corev1.Secret{Name: fmt.Sprint("secret-", n), StringData: map[string]string{"password": strings.Repeat(plaintext, n*n)}}
 	}
 	s := startRestorableServer(t)
 	for n := range count {

@@ -24,7 +24,7 @@ func (s *restorableServer) bindUser(t *testing.T, name string) (unbind func()) {
 		return errorOf(s.as(name).pki.ACMECredentials().List(t.Context(), metav1.ListOptions{})) == nil
 	}
 	require.NoError(t, errorOf(s.kube.RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "cluster-admin"},
+		Name: name, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "cluster-admin"},
 		Subjects: []rbacv1.Subject{{Kind: "User", Name: name}},
 	}, metav1.CreateOptions{})))
 	require.Until(t, "the binding", isAllowed)

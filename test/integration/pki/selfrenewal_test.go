@@ -191,7 +191,7 @@ func expiredAncestor(t *testing.T, s server, dataDir string) (expired, renewal m
 			grant.Origin, grant.Token = m.serial(), "token"
 		}
 		_, err = s.pki.IssuedCertificates().Create(t.Context(), &pkiv1alpha1.IssuedCertificate{
-			ObjectMeta: metav1.ObjectMeta{Name: m.serial()},
+			Name: m.serial(),
 			Spec: pkiv1alpha1.IssuedCertificateSpec{
 				SerialNumber: m.serial(), Certificate: certificate.Raw, NotAfter: metav1.NewTime(notAfter), SignerName: loginSigner,
 				IssuedBy: "system:apiserver", SelfRenewal: &grant,

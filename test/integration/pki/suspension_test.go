@@ -125,7 +125,7 @@ func TestCleanupSkipsAnUnreadableRecord(t *testing.T) {
 	const prefix = "/registry/pki.pinnace.dev/issuedcertificates/"
 	require.NoError(t, errorOf(etcd.Put(t.Context(), prefix+"01", "k8s:enc:secretbox:v1:dropped:x")))
 	s := startRestorableServer(t, "--certificate-record-retention=0", "--etcd-servers="+etcd.Endpoints()[0])
-	expired := &pkiv1alpha1.IssuedCertificate{ObjectMeta: metav1.ObjectMeta{Name: "02"}, Spec: pkiv1alpha1.IssuedCertificateSpec{SerialNumber: "02"}}
+	expired := &pkiv1alpha1.IssuedCertificate{Name: "02", Spec: pkiv1alpha1.IssuedCertificateSpec{SerialNumber: "02"}}
 	require.NoError(t, errorOf(s.pki.IssuedCertificates().Create(t.Context(), expired, metav1.CreateOptions{})))
 	require.Until(t, "the cleanup", func() bool {
 		response, err := etcd.Get(t.Context(), prefix+"02")

@@ -26,7 +26,7 @@ func TestExpiredBootstrapTokensAreDeleted(t *testing.T) {
 		{"passed", "2020-01-01T00:00:00Z", corev1.SecretTypeBootstrapToken},
 	} {
 		_, err := secrets.Create(t.Context(), &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: "bootstrap-token-" + secret.id}, Type: secret.kind,
+			Name: "bootstrap-token-" + secret.id, Type: secret.kind,
 			StringData: map[string]string{"token-id": secret.id, "expiration": secret.expiration},
 		}, metav1.CreateOptions{})
 		require.NoError(t, err)

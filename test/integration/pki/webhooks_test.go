@@ -76,10 +76,9 @@ authorizers:
 	client := func(path string) registrationv1.WebhookClientConfig {
 		return registrationv1.WebhookClientConfig{URL: new(admission.URL + path), CABundle: userfile.EncodeCertificates(admission.Certificate())}
 	}
-	rules := []registrationv1.RuleWithOperations{{Operations: []registrationv1.OperationType{"CREATE", "UPDATE"}, Rule: registrationv1.Rule{
+	rules := []registrationv1.RuleWithOperations{{Operations: []registrationv1.OperationType{"CREATE", "UPDATE"},
 		APIGroups: []string{"*"}, APIVersions: []string{"*"},
-		Resources: []string{csrs, csrs + "/approval", csrs + "/status", issuances, "issuedcertificates"},
-	}}}
+		Resources: []string{csrs, csrs + "/approval", csrs + "/status", issuances, "issuedcertificates"}}}
 	meta, none, api := metav1.ObjectMeta{Name: "test"}, new(registrationv1.SideEffectClassNone), s.kube.AdmissionregistrationV1()
 	_, err := api.MutatingWebhookConfigurations().Create(t.Context(), &registrationv1.MutatingWebhookConfiguration{
 		ObjectMeta: meta, Webhooks: []registrationv1.MutatingWebhook{{

@@ -183,7 +183,7 @@ func requestCertificate(t *testing.T, config *rest.Config, name, dnsName string)
 	require.NoError(t, err)
 	client := kubernetes.NewForConfigOrDie(config).CertificatesV1().CertificateSigningRequests()
 	csr, err := client.Create(t.Context(), &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			SignerName: "example.com/device", Request: request,
 			Usages: []certificatesv1.KeyUsage{certificatesv1.UsageDigitalSignature, certificatesv1.UsageServerAuth},

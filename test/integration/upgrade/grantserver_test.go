@@ -111,8 +111,8 @@ func (s grantServer) createAccount(t *testing.T, name string, flags ...string) {
 // bootstrapSecret returns a token that no command has created. An empty expiration means never.
 func bootstrapSecret(id, expiration string) *corev1.Secret {
 	return &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "bootstrap-token-" + id},
-		Type:       corev1.SecretTypeBootstrapToken,
+		Name: "bootstrap-token-" + id,
+		Type: corev1.SecretTypeBootstrapToken,
 		StringData: map[string]string{
 			"token-id": id, "token-secret": "0123456789abcdef", "usage-bootstrap-authentication": "true", "expiration": expiration,
 		},

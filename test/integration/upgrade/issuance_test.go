@@ -35,9 +35,9 @@ var releasedServer = flag.String("released-server", "", "run the current command
 func addRequester(t *testing.T, env *envtest.Environment) *rest.Config {
 	t.Helper()
 	_, err := kubernetes.NewForConfigOrDie(env.Config).RbacV1().ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "devices"},
-		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
-		Subjects:   []rbacv1.Subject{{Kind: "Group", Name: "devices"}},
+		Name:     "devices",
+		RoleRef:  rbacv1.RoleRef{Kind: "ClusterRole", Name: "pinnace:certificate-requester"},
+		Subjects: []rbacv1.Subject{{Kind: "Group", Name: "devices"}},
 	}, metav1.CreateOptions{})
 	require.NoError(t, err)
 	config, err := env.AddUser("sensor", "devices")

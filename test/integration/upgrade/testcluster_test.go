@@ -98,8 +98,8 @@ func TestReleasedTestCluster(t *testing.T) {
 
 		// Once a new pod runs, the controllers have also seen the released objects.
 		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: "added", Labels: map[string]string{"app": "added"}},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "added", Image: "example.com/added:v1"}}},
+			Name: "added", Labels: map[string]string{"app": "added"},
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "added", Image: "example.com/added:v1"}}},
 		}
 		_, err = client.CoreV1().Pods(metav1.NamespaceDefault).Create(t.Context(), pod, metav1.CreateOptions{})
 		require.NoError(t, err)

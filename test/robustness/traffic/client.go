@@ -117,7 +117,7 @@ func (c *client) decode(resource history.Resource, data []byte) history.Object {
 	c.must(json.Unmarshal(data, &raw))
 	c.must(json.Unmarshal(raw.Metadata, &metadata))
 	object := history.Object{
-		Key: history.Key{Resource: resource, Name: metadata.Name}, UID: metadata.UID, Revision: c.parseRevision(metadata.ResourceVersion),
+		Resource: resource, Name: metadata.Name, UID: metadata.UID, Revision: c.parseRevision(metadata.ResourceVersion),
 		Digest: digest(slices.Concat(raw.Metadata, raw.Spec, raw.Status, raw.Data)),
 	}
 	switch resource {

@@ -55,7 +55,7 @@ func (c *client) watch(ctx context.Context, request *rest.Request, w history.Wat
 	} else {
 		request.Param("resourceVersion", fmt.Sprint(w.From))
 	}
-	initial := history.List{Interval: history.Interval{Call: c.now()}, Client: c.id, Resource: w.Resource, Consistent: true}
+	initial := history.List{Call: c.now(), Client: c.id, Resource: w.Resource, Consistent: true}
 	stream, err := request.Param("watch", "true").Param("allowWatchBookmarks", "true").MaxRetries(0).Stream(ctx)
 	if err != nil {
 		return w.From, err

@@ -73,7 +73,7 @@ func (r *run) newAccountOf(p *replica, creator *client) (*account, error) {
 	key, err := ecdh.X25519().GenerateKey(rand.Reader)
 	r.check(err)
 	a := &account{Client: acmeclient.New(nil, acmeURL), name: fmt.Sprint("acme-", len(r.accounts))}
-	credential := pkiv1alpha1.ACMECredential{ObjectMeta: metav1.ObjectMeta{Name: a.name}, Spec: pkiv1alpha1.ACMECredentialSpec{
+	credential := pkiv1alpha1.ACMECredential{Name: a.name, Spec: pkiv1alpha1.ACMECredentialSpec{
 		SignerName: servingCA().signer, Names: []string{a.name}, CreatorKey: key.PublicKey().Bytes(),
 		ExpirationTime: metav1.NewTime(time.Now().Add(time.Hour)),
 	}}

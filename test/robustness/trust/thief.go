@@ -252,7 +252,7 @@ func stealKeyAmongRecords(r *run) error {
 func unrelatedRecord(size int) pkiv1alpha1.IssuedCertificate {
 	serial := "01" + hex.EncodeToString([]byte(rand.Text()[:16]))
 	return pkiv1alpha1.IssuedCertificate{
-		ObjectMeta: metav1.ObjectMeta{Name: serial},
+		Name: serial,
 		Spec: pkiv1alpha1.IssuedCertificateSpec{
 			SerialNumber: serial, SignerName: "example.test/external", Certificate: make([]byte, size),
 			NotBefore: metav1.Now(), NotAfter: metav1.NewTime(time.Now().Add(time.Hour)),

@@ -223,7 +223,7 @@ func (l *linter) checkUnknown(t tag) string {
 		return "is not enforced; use +k8s:unionMember and +k8s:unionDiscriminator"
 	}
 	names := slices.Concat(l.markers.Names(), l.validationTags, slices.Sorted(maps.Keys(plainTags())))
-	for _, rule := range strings.Fields("minimum maximum minLength maxLength minItems maxItems pattern format enum cel[0]:rule cel[0]:message") {
+	for rule := range strings.FieldsSeq("minimum maximum minLength maxLength minItems maxItems pattern format enum cel[0]:rule cel[0]:message") {
 		names = append(names, openAPIPrefix+rule)
 	}
 	// The arguments of some markers follow a colon.

@@ -128,8 +128,7 @@ func checkProblems(t *testing.T, cases map[string]problemCase) {
 			if err == nil {
 				t.Fatalf("got %d files, want an error", len(output.Files))
 			}
-			var problems problem.List
-			if !errors.As(err, &problems) {
+			if _, ok := errors.AsType[problem.List](err); !ok {
 				t.Errorf("the error is %T, not a list of problems", err)
 			}
 			if diff := cmp.Diff(c.want, strings.Split(err.Error(), "\n")); diff != "" {

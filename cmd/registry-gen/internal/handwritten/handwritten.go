@@ -357,10 +357,8 @@ func checkParam(param source.Param, allowed []string, seen map[string]bool) erro
 	if seen[param.Type] || seen[param.Source] {
 		return fmt.Errorf("has more than one parameter of type %s", param.Source)
 	}
-	for _, a := range allowed {
-		if param.Type == a {
-			return nil
-		}
+	if slices.Contains(allowed, param.Type) {
+		return nil
 	}
 	return fmt.Errorf("has a parameter of unsupported type %s; supported types: %s, and named types that the server's Setup provides", param.Source, joinShortNames(allowed))
 }

@@ -17,8 +17,8 @@ func TestStoreWithoutGeneratedCode(t *testing.T) {
 		storageVersion, storedAs string
 		want                     int
 	}{{"v1alpha1", "", 0}, {"v1", "", 1}, {"v1", "v1", 0}} {
-		r := declaration.Resource{Computed: true, Verbs: []string{"create"}, StoredAs: c.storedAs}
-		r.Packages = map[string]string{"v1": "m/v1", "v1alpha1": "m/v1alpha1"}
+		r := declaration.Resource{Computed: true, Verbs: []string{"create"}, StoredAs: c.storedAs,
+			Packages: map[string]string{"v1": "m/v1", "v1alpha1": "m/v1alpha1"}}
 		var problems problem.List
 		CheckStoreWithoutGeneratedCode(source.NewTree(fstest.MapFS{}, "m"), "robot", &declaration.Group{Version: "v1", StorageVersion: c.storageVersion}, r, &problems)
 		if len(problems) != c.want {

@@ -11,6 +11,7 @@ package hub
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"k8s.io/gengo/v2/parser"
@@ -239,7 +240,7 @@ func jsonName(member types.Member) string {
 
 // unknownFieldError returns the error for an unknown field. The error suggests the most similar field name.
 func unknownFieldError(object *types.Type, before []string, element string, names []string) error {
-	path := strings.Join(append(before[:len(before):len(before)], element), ".")
+	path := strings.Join(append(slices.Clip(before), element), ".")
 	text := fmt.Sprintf("%s has no field %s", object.Name.Name, path)
 	if nearest := marker.Nearest(element, names); nearest != "" {
 		text += "; did you mean " + strings.TrimSuffix(path, element) + nearest + "?"

@@ -264,8 +264,8 @@ func create(ctx context.Context, t *testing.T, store *genericregistry.Store, nam
 	key, err := store.KeyFunc(ctx, name)
 	require.NoError(t, err)
 	csr := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       certificatesv1.CertificateSigningRequestSpec{SignerName: signer},
+		Name: name,
+		Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: signer},
 	}
 	require.NoError(t, store.Storage.Create(ctx, key, csr, &certificatesv1.CertificateSigningRequest{}, 0, false))
 }

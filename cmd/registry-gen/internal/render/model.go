@@ -195,10 +195,8 @@ func (r Resource) StorageName() string { return r.Package.Name + "storage" }
 // StrategyReused reports whether a subresource's constructor takes the main Strategy.
 func (r Resource) StrategyReused() bool {
 	for _, constructor := range r.Package.Subresources {
-		for _, d := range constructor {
-			if d == handwritten.Strategy {
-				return true
-			}
+		if slices.Contains(constructor, handwritten.Strategy) {
+			return true
 		}
 	}
 	return false

@@ -19,7 +19,7 @@ func TestLower(t *testing.T) {
 	for kind, want := range map[string]string{
 		"DaemonSet": "daemonSet", "APIService": "apiService", "CSR": "csr", "Pod": "pod", "X": "x", "IPAddress": "ipAddress", "CSIDriver2": "csiDriver2",
 	} {
-		if got := (Resource{Resource: declaration.Resource{Kind: kind}}).Lower(); got != want {
+		if got := (Resource{Kind: kind}).Lower(); got != want {
 			t.Errorf("%s: got %s, want %s", kind, got, want)
 		}
 	}
@@ -110,9 +110,9 @@ func TestImportNameConflicts(t *testing.T) {
 	t.Parallel()
 	resource := func(typePackage, name, path string) Resource {
 		return Resource{
-			Resource: declaration.Resource{Kind: "Toy", TypePackage: typePackage},
-			Group:    &declaration.Group{},
-			Package:  handwritten.Package{Name: name, Path: path},
+			Kind: "Toy", TypePackage: typePackage,
+			Group:   &declaration.Group{},
+			Package: handwritten.Package{Name: name, Path: path},
 		}
 	}
 	a := resource("example.com/a/toys/v1", "toy", "example.com/a/toy")

@@ -100,7 +100,7 @@ func (s scope) declaration(expr ast.Expr, load func(string) (*Package, error)) (
 	case s.steps == maxSteps:
 		return nil, fmt.Errorf("the type %s refers to itself", name)
 	}
-	t := &namedType{scope: scope{tree: s.tree, pkg: s.pkg, steps: s.steps + 1}}
+	t := &namedType{tree: s.tree, pkg: s.pkg, steps: s.steps + 1}
 	if pkgPath != s.pkg.Path {
 		if t.pkg, err = load(pkgPath); err != nil {
 			return nil, err

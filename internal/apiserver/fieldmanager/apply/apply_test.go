@@ -81,9 +81,9 @@ func (s oneObject) Get(_ context.Context, _ string, _ storage.GetOptions, into r
 }
 
 func ownedBy(manager, version string) *corev1.ConfigMap {
-	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{{
+	return &corev1.ConfigMap{ManagedFields: []metav1.ManagedFieldsEntry{{
 		Manager: manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: version, FieldsV1: metav1.NewFieldsV1(`{"f:data":{"f:a":{}}}`),
-	}}}}
+	}}}
 }
 
 func TestOnlyADryRunReadsWithoutTheFields(t *testing.T) {

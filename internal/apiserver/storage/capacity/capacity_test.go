@@ -13,7 +13,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/watch"
@@ -32,7 +31,7 @@ import (
 func TestPriority(t *testing.T) {
 	t.Parallel()
 	secret := func(version string, size int, finalizers ...string) runtime.Object {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{ResourceVersion: version, Finalizers: finalizers}, Data: map[string][]byte{"a": make([]byte, size)}}
+		return &corev1.Secret{ResourceVersion: version, Finalizers: finalizers, Data: map[string][]byte{"a": make([]byte, size)}}
 	}
 	lease := func(size int) runtime.Object {
 		return &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: new(strings.Repeat("a", size))}}
@@ -160,7 +159,7 @@ func TestTrimHistory(t *testing.T) {
 	var versions []string
 	for round := range 2 { // each round grows the 100-slot event buffer, and then trims it
 		for n := range 105 {
-			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%d-%d", round, n)}, Data: map[string][]byte{"a": make([]byte, 20_000)}}
+			secret := &corev1.Secret{Name: fmt.Sprintf("%d-%d", round, n), Data: map[string][]byte{"a": make([]byte, 20_000)}}
 			require.NoError(t, s.Create(ctx, "/secrets/"+secret.Name, secret, secret, 0))
 			versions = append(versions, secret.ResourceVersion)
 		}

@@ -26,7 +26,7 @@ func TestPriorityOfCustomResources(t *testing.T) {
 		return object
 	}
 	definition := func(conditions int, deleted *metav1.Time) runtime.Object {
-		crd := &apiextensions.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: deleted}}
+		crd := &apiextensions.CustomResourceDefinition{DeletionTimestamp: deleted}
 		crd.Status.Conditions = make([]apiextensions.CustomResourceDefinitionCondition, conditions)
 		return crd
 	}

@@ -66,7 +66,7 @@ func (c Cluster) provideNodes(ctx context.Context, provided int) error {
 			delete(stored, name)
 			continue
 		}
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{initialAnnotation: "true"}}}
+		node := &corev1.Node{Name: name, Annotations: map[string]string{initialAnnotation: "true"}}
 		if i == 0 {
 			node.Labels = map[string]string{controlPlaneLabel: ""}
 		}

@@ -26,7 +26,7 @@ func CreateNodes(ctx context.Context, client kubernetes.Interface, count int) er
 		name := fmt.Sprint("node-", i+1)
 		node, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
-			node, err = client.CoreV1().Nodes().Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+			node, err = client.CoreV1().Nodes().Create(ctx, &corev1.Node{Name: name}, metav1.CreateOptions{})
 		}
 		if err == nil {
 			err = register(ctx, client, node)

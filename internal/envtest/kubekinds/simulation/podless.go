@@ -161,7 +161,7 @@ func whyNoNode(logger klog.Logger, set *appsv1.DaemonSet, nodes []*corev1.Node) 
 
 // templateFault runs the kubelet's checks that depend neither on a node nor on the metadata that a controller adds.
 func templateFault(w assumptions.Workload) string {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: w.Name}, Spec: w.Pod}
+	pod := &corev1.Pod{Namespace: w.Namespace, Name: w.Name, Spec: w.Pod}
 	if found := cmp.Or(checkImages(pod), checkStartup(pod)); found != nil {
 		return found.reason + ": " + found.message
 	}

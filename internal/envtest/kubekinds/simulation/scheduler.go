@@ -35,7 +35,7 @@ func (s *simulator) schedule(ctx context.Context, pod *corev1.Pod, nodes []*core
 	node := slices.MinFunc(feasible, func(a, b *corev1.Node) int { return cmp.Or(load[a.Name]-load[b.Name], cmp.Compare(a.Name, b.Name)) })
 	load[node.Name]++
 	return s.client.CoreV1().Pods(pod.Namespace).Bind(ctx, &corev1.Binding{
-		ObjectMeta: metav1.ObjectMeta{Name: pod.Name, UID: pod.UID}, Target: corev1.ObjectReference{Kind: "Node", Name: node.Name},
+		Name: pod.Name, UID: pod.UID, Target: corev1.ObjectReference{Kind: "Node", Name: node.Name},
 	}, metav1.CreateOptions{})
 }
 

@@ -33,7 +33,7 @@ const (
 func Run(ctx context.Context, client kubernetes.Interface) error {
 	ctx = withQuietLogger(ctx)
 	factory := informers.NewSharedInformerFactory(client, 0)
-	controllers, err := build(ctx, parts{Cluster: Cluster{Client: client}, factory: factory}, workloadControllers())
+	controllers, err := build(ctx, parts{Client: client, factory: factory}, workloadControllers())
 	if err != nil {
 		return err
 	}

@@ -60,10 +60,10 @@ func TestReadinessGates(t *testing.T) {
 }
 
 func TestDeletedNodeLosesUnstartedPods(t *testing.T) {
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "deleted"}}
+	node := &corev1.Node{Name: "deleted"}
 	var pods []*corev1.Pod
 	for _, name := range []string{"deleted", "future"} {
-		pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.PodSpec{NodeName: name}})
+		pods = append(pods, &corev1.Pod{Name: name, Spec: corev1.PodSpec{NodeName: name}})
 	}
 	s := &simulator{client: fake.NewSimpleClientset(node, pods[0], pods[1])}
 	s.sync(t.Context(), []*corev1.Node{node}, nil)

@@ -25,7 +25,7 @@ func (c Cluster) createStorageClass(ctx context.Context) error {
 	_, err := classes.Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		_, err = classes.Create(ctx, &storagev1.StorageClass{
-			ObjectMeta:  metav1.ObjectMeta{Name: name, Annotations: map[string]string{storageutil.IsDefaultStorageClassAnnotation: "true"}},
+			Name: name, Annotations: map[string]string{storageutil.IsDefaultStorageClassAnnotation: "true"},
 			Provisioner: provisioner,
 		}, metav1.CreateOptions{})
 	}
@@ -65,7 +65,7 @@ func (c Cluster) provision(ctx context.Context, claim *corev1.PersistentVolumeCl
 	}
 	name := "pvc-" + string(claim.UID)
 	_, err = c.Client.CoreV1().PersistentVolumes().Create(ctx, &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{volume.AnnDynamicallyProvisioned: provisioner}},
+		Name: name, Annotations: map[string]string{volume.AnnDynamicallyProvisioned: provisioner},
 		Spec: corev1.PersistentVolumeSpec{
 			Capacity:                      corev1.ResourceList{corev1.ResourceStorage: *claim.Spec.Resources.Requests.Storage()},
 			AccessModes:                   claim.Spec.AccessModes,

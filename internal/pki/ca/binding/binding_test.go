@@ -26,7 +26,7 @@ import (
 func TestPair(t *testing.T) {
 	const newID = "a new ID"
 	with := func(id string, restored rollback.Restored, replaces ...string) contents {
-		return contents{storedRecord: storedRecord{record: record{ID: id, Replaces: replaces}, revision: 1}, restored: restored}
+		return contents{ID: id, Replaces: replaces, revision: 1, restored: restored}
 	}
 	earlier := func(restored rollback.Restored) contents { return contents{predatesRecords: true, restored: restored} }
 	own, accepting := Claim{Database: "a"}, Claim{Database: "a", Accept: Losses{Database: true}}

@@ -140,7 +140,7 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 	var errs []error
 	var leakedKeyIDs []string
 	for _, authority := range c.Catalog.All() {
-		object := &pkiv1alpha1.CertificateAuthority{ObjectMeta: metav1.ObjectMeta{Name: authority.Name}}
+		object := &pkiv1alpha1.CertificateAuthority{Name: authority.Name}
 		if i := slices.IndexFunc(unused, func(ca pkiv1alpha1.CertificateAuthority) bool { return ca.Name == authority.Name }); i >= 0 {
 			object, unused = unused[i].DeepCopy(), slices.Delete(unused, i, i+1)
 		}

@@ -174,7 +174,7 @@ func TestAnotherKeyIdentifierWaitsUntilTheCertificateIsDue(t *testing.T) {
 		require.NoError(t, err)
 		certificate, err := x509.ParseCertificate(der)
 		require.NoError(t, err)
-		return keyring.Key{CA: certs.CA{Chain: []*x509.Certificate{certificate, root.Root()}, Signer: key}, Phase: keyring.Active}
+		return keyring.Key{Chain: []*x509.Certificate{certificate, root.Root()}, Signer: key, Phase: keyring.Active}
 	}
 	a := Authority{Ring: keyring.Ring{Keys: []keyring.Key{certify("old", 100*day)}}}
 	for elapsed, want := range map[time.Duration]bool{79 * day: false, 80 * day: true, 101 * day: true} {

@@ -32,9 +32,9 @@ func requestedRotation(t *testing.T) rotation {
 		t.Fatal(err)
 	}
 	return rotation{
-		Authority: Authority{Name: "web", Ring: ring, Generated: true, Signers: []Signer{{"example.com/web", 90 * day}}},
+		Name: "web", Ring: ring, Generated: true, Signers: []Signer{{"example.com/web", 90 * day}},
 		object: &pkiv1alpha1.CertificateAuthority{
-			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(begin)}, Spec: pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: ring.Active().ID()},
+			CreationTimestamp: metav1.NewTime(begin), Spec: pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: ring.Active().ID()},
 		},
 		now: begin, propagation: time.Minute, lastRecordedExpiry: expiringAt(time.Time{}),
 	}

@@ -27,7 +27,7 @@ func TestExpiryWarning(t *testing.T) {
 		ca, err := certs.NewRoot(certs.RootConfig{CommonName: "Issuing", NotBefore: begin, NotAfter: begin.Add(test.lifetime)}, key)
 		require.NoError(t, err)
 		ring := keyring.Ring{Keys: []keyring.Key{{CA: ca, Phase: keyring.Active, Source: keyring.Imported}}}
-		r := rotation{Authority: Authority{Name: "web", Ring: ring}, object: &pkiv1alpha1.CertificateAuthority{}, now: begin.Add(test.age)}
+		r := rotation{Name: "web", Ring: ring, object: &pkiv1alpha1.CertificateAuthority{}, now: begin.Add(test.age)}
 		if got := r.status(nil).Message; !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%+v: the message is %q", test, got)
 		}

@@ -29,11 +29,9 @@ func TrustBundle(signer string, authority Authority) *certificatesv1.ClusterTrus
 		signer = domain + "/" + pkiv1alpha1.WildcardSignerPath
 	}
 	return &certificatesv1.ClusterTrustBundle{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:   strings.ReplaceAll(signer, "/", ":") + ":" + authority.Name,
-			Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", pkiv1alpha1.AuthorityLabel: authority.Name},
-		},
-		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(userfile.EncodeCertificates(authority.Ring.Roots()...))},
+		Name:   strings.ReplaceAll(signer, "/", ":") + ":" + authority.Name,
+		Labels: map[string]string{"app.kubernetes.io/managed-by": "pinnace", pkiv1alpha1.AuthorityLabel: authority.Name},
+		Spec:   certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: string(userfile.EncodeCertificates(authority.Ring.Roots()...))},
 	}
 }
 

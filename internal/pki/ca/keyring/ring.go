@@ -124,7 +124,7 @@ func New(chain []*x509.Certificate, signer crypto.Signer) (Ring, error) {
 	origin := sha256.Sum256(chain[0].RawSubjectPublicKeyInfo)
 	return Ring{
 		Origin: hex.EncodeToString(origin[:16]), SharingKey: sharingKey,
-		Keys: []Key{{CA: certs.CA{Chain: chain, Signer: signer}, Phase: Active}},
+		Keys: []Key{{Chain: chain, Signer: signer, Phase: Active}},
 	}, err
 }
 

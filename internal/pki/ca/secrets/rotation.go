@@ -64,7 +64,7 @@ func Decode(secret *corev1.Secret) (keyring.Ring, error) { return contentOf(secr
 
 // Encode returns the data of a Secret that holds the key ring.
 func Encode(ring keyring.Ring) (_ map[string][]byte, err error) {
-	c := secretContent{StoredCA: signing.StoredCA{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}}
+	c := secretContent{Certificate: userfile.EncodeCertificates(ring.Active().Chain...)}
 	if c.Key, err = ring.Active().PrivateKeyPEM(); err != nil {
 		return nil, err
 	}

@@ -30,7 +30,7 @@ func createSecret(
 }
 
 func patchSecret(ctx context.Context, client corev1client.SecretInterface, name, resourceVersion string, data map[string][]byte) error {
-	patch, err := json.Marshal(corev1.Secret{ObjectMeta: metav1.ObjectMeta{ResourceVersion: resourceVersion}, Data: data})
+	patch, err := json.Marshal(corev1.Secret{ResourceVersion: resourceVersion, Data: data})
 	if err != nil {
 		return err
 	}

@@ -193,10 +193,9 @@ func TestLimit(t *testing.T) {
 	informer := factory.Certificates().V1().CertificateSigningRequests().Informer()
 	require.NoError(t, informer.SetTransform(summarize))
 	factory.StartWithContext(t.Context())
-	controller := New(Config{Limit: 100, Config: csr.Config{
+	controller := New(Config{Limit: 100,
 		Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: informer, Signers: func() *signing.Signers { return made },
-		Metrics: csr.NewMetrics(),
-	}})
+		Metrics: csr.NewMetrics()})
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() {

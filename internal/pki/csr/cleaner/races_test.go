@@ -20,7 +20,6 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/pinnace-io/pinnace/internal/pki/csr"
 	"github.com/pinnace-io/pinnace/internal/testing/gen"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -59,9 +58,8 @@ func TestLimitWithStaleCache(t *testing.T) {
 					request.UID, request.ResourceVersion = types.UID(name), "7"
 					require.NoError(t, informer.GetStore().Add(request))
 				}
-				New(Config{Limit: 1, Config: csr.Config{
-					Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: frozenInformer{informer, test.synced},
-				}}).enforceLimit(ctx)
+				New(Config{Limit: 1,
+					Requests: client.CertificatesV1().CertificateSigningRequests(), Informer: frozenInformer{informer, test.synced}}).enforceLimit(ctx)
 				if diff := cmp.Diff(test.want, got); diff != "" {
 					t.Errorf("preconditions of the deletes (-want +got):\n%s", diff)
 				}

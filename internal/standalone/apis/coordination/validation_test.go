@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
@@ -42,18 +41,16 @@ func pick[T any](source *rand.Rand, values ...T) T { return values[source.IntN(l
 
 func random(source *rand.Rand) *coordinationv1.Lease {
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: pick(source, "n", "n", "N", ""), Namespace: pick(source, "default", "default", ""), ResourceVersion: pick(source, "1", "1", ""),
-			Finalizers: pick(source, nil, []string{"odd"}, []string{"a b"}),
-		},
+		Name: pick(source, "n", "n", "N", ""), Namespace: pick(source, "default", "default", ""), ResourceVersion: pick(source, "1", "1", ""),
+		Finalizers: pick(source, nil, []string{"odd"}, []string{"a b"}),
 		Spec: coordinationv1.LeaseSpec{
-			HolderIdentity:       pick(source, nil, ptr.To(""), ptr.To("me")),
+			HolderIdentity:       pick(source, nil, new(""), new("me")),
 			LeaseDurationSeconds: pick(source, nil, ptr.To[int32](0), ptr.To[int32](15), ptr.To[int32](-1)),
 			LeaseTransitions:     pick(source, nil, ptr.To[int32](0), ptr.To[int32](3), ptr.To[int32](-1)),
-			Strategy: pick(source, nil, nil, ptr.To[coordinationv1.CoordinatedLeaseStrategy](""), ptr.To(coordinationv1.OldestEmulationVersion),
+			Strategy: pick(source, nil, nil, ptr.To[coordinationv1.CoordinatedLeaseStrategy](""), new(coordinationv1.OldestEmulationVersion),
 				ptr.To[coordinationv1.CoordinatedLeaseStrategy]("Odd"), ptr.To[coordinationv1.CoordinatedLeaseStrategy]("example.com/s"),
 				ptr.To[coordinationv1.CoordinatedLeaseStrategy]("a/b/c"), ptr.To[coordinationv1.CoordinatedLeaseStrategy]("/")),
-			PreferredHolder: pick(source, nil, ptr.To(""), ptr.To("me")),
+			PreferredHolder: pick(source, nil, new(""), new("me")),
 		},
 	}
 }

@@ -18,9 +18,9 @@ import (
 
 func validNamespace(changes ...func(*corev1.Namespace)) *corev1.Namespace {
 	ns := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{Name: "foo", UID: "u", ResourceVersion: "1"},
-		Spec:       corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{corev1.FinalizerKubernetes}},
-		Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
+		Name: "foo", UID: "u", ResourceVersion: "1",
+		Spec:   corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{corev1.FinalizerKubernetes}},
+		Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
 	}
 	for _, change := range changes {
 		change(ns)

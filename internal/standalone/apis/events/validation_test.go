@@ -100,7 +100,7 @@ func mutate(source *rand.Rand, event *corev1.Event) {
 
 func valid() *corev1.Event {
 	return &corev1.Event{
-		ObjectMeta:          metav1.ObjectMeta{Name: "n", Namespace: "default", ResourceVersion: "1"},
+		Name: "n", Namespace: "default", ResourceVersion: "1",
 		InvolvedObject:      corev1.ObjectReference{Kind: "Pod", Namespace: "default", Name: "n"},
 		Reason:              "r",
 		Type:                corev1.EventTypeNormal,
@@ -152,8 +152,8 @@ func TestDeclarativeValidationMatchesUpstream(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
 	require.NoError(t, events.Install(scheme, eventsv1.SchemeGroupVersion))
-	bad := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"a b": "c"}}}
-	good := &eventsv1.Event{ObjectMeta: metav1.ObjectMeta{Name: "n"}}
+	bad := &eventsv1.Event{Name: "n", Labels: map[string]string{"a b": "c"}}
+	good := &eventsv1.Event{Name: "n"}
 	for name, check := range map[string]func(*runtime.Scheme) field.ErrorList{
 		"created":            func(s *runtime.Scheme) field.ErrorList { return s.Validate(t.Context(), nil, bad) },
 		"updated to invalid": func(s *runtime.Scheme) field.ErrorList { return s.ValidateUpdate(t.Context(), nil, bad, good) },

@@ -63,8 +63,8 @@ func TestValidation(t *testing.T) {
 		"a Role without rules":    {obj: roleOf()},
 		"a Role for a URL":        {obj: roleOf(url), want: []string{`rules[0].nonResourceURLs: Invalid value: ["/healthz"]: namespaced rules cannot apply to non-resource URLs`}},
 		"a ClusterRole":           {obj: clusterRoleOf(get, url)},
-		"a name with a slash":     {obj: &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "a/b"}}, want: []string{`metadata.name: Invalid value: "a/b": may not contain '/'`}},
-		"name is not a DNS label": {obj: &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "system:Masters of the universe"}}},
+		"a name with a slash":     {obj: &rbacv1.ClusterRole{Name: "a/b"}, want: []string{`metadata.name: Invalid value: "a/b": may not contain '/'`}},
+		"name is not a DNS label": {obj: &rbacv1.ClusterRole{Name: "system:Masters of the universe"}},
 		"empty rule": {obj: clusterRoleOf(rbacv1.PolicyRule{}), want: []string{
 			"rules[0].verbs: Required value: verbs must contain at least one value",
 			"rules[0].apiGroups: Required value: resource rules must supply at least one api group",

@@ -43,7 +43,7 @@ func (s *script) newRequest(name string) (*certificatesv1.CertificateSigningRequ
 		return nil, err
 	}
 	return &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request:    pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: der}),
 			SignerName: s.signer(),

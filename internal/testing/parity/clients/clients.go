@@ -102,13 +102,14 @@ func describe(err error) string {
 	if !errors.As(err, &status) {
 		return "error: " + err.Error()
 	}
-	text := fmt.Sprintf("refused: %d %s: %s", status.Status().Code, status.Status().Reason, status.Status().Message)
+	var text strings.Builder
+	fmt.Fprintf(&text, "refused: %d %s: %s", status.Status().Code, status.Status().Reason, status.Status().Message)
 	if details := status.Status().Details; details != nil {
 		for _, cause := range details.Causes {
-			text += fmt.Sprintf("\n  %s %s: %s", cause.Type, cause.Field, cause.Message)
+			fmt.Fprintf(&text, "\n  %s %s: %s", cause.Type, cause.Field, cause.Message)
 		}
 	}
-	return text
+	return text.String()
 }
 
 var (

@@ -71,7 +71,7 @@ func (s *script) discovery(context.Context) error {
 func newDaemonSet(name string) *appsv1.DaemonSet {
 	labels := map[string]string{"app": name}
 	return &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels},
+		Name: name, Labels: labels,
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{
@@ -173,7 +173,7 @@ func (s *script) daemonSetDeletions(ctx context.Context, client kubernetes.Inter
 
 func (s *script) revisions(ctx context.Context, client kubernetes.Interface) error {
 	revisions := client.AppsV1().ControllerRevisions(s.namespace)
-	revision := &appsv1.ControllerRevision{ObjectMeta: metav1.ObjectMeta{Name: "r"}, Revision: 1,
+	revision := &appsv1.ControllerRevision{Name: "r", Revision: 1,
 		Data: runtime.RawExtension{Raw: []byte(`{"b":[1,2.5,null],"a":{"text":"x"}}`)}}
 	created, err := revisions.Create(ctx, revision, metav1.CreateOptions{})
 	s.logResult("create a revision", created, err)
@@ -222,7 +222,7 @@ func (s *script) requests(ctx context.Context, client kubernetes.Interface) erro
 
 func (s *script) namespaces(ctx context.Context, client kubernetes.Interface) error {
 	namespaces, name := client.CoreV1().Namespaces(), s.namespace+"-"+fmt.Sprint(len(s.uids))
-	created, err := namespaces.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	created, err := namespaces.Create(ctx, &corev1.Namespace{Name: name}, metav1.CreateOptions{})
 	s.logResult("create a namespace", created, err)
 	if err != nil {
 		return err

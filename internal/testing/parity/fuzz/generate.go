@@ -5,6 +5,7 @@ package fuzz
 
 import (
 	"encoding/json"
+	"maps"
 	"math/rand/v2"
 	"reflect"
 	"strings"
@@ -174,9 +175,7 @@ func (g *generator) object(t reflect.Type) any {
 	for _, f := range fields {
 		if f.inline {
 			if inner, ok := g.fill(place{f.typ, t.Name()}).(map[string]any); ok {
-				for key, value := range inner {
-					out[key] = value
-				}
+				maps.Copy(out, inner)
 			}
 			continue
 		}
@@ -254,8 +253,8 @@ type field struct {
 
 func fieldsOf(t reflect.Type) []field {
 	var out []field
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f := range t.Fields() {
+		f := f
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case name == "-" || !f.IsExported():

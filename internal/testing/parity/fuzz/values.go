@@ -53,7 +53,7 @@ func newValues() *values {
 
 func set(names string) map[string]bool {
 	out := map[string]bool{}
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		out[name] = true
 	}
 	return out
@@ -63,10 +63,10 @@ func set(names string) map[string]bool {
 func (v *values) addStrings(places, words string) {
 	valid, invalid, _ := strings.Cut(words, "|")
 	var c choice
-	for _, word := range strings.Fields(valid) {
+	for word := range strings.FieldsSeq(valid) {
 		c.valid = append(c.valid, strconv.Quote(word))
 	}
-	for _, word := range strings.Fields(invalid) {
+	for word := range strings.FieldsSeq(invalid) {
 		if word == "''" {
 			word = ""
 		}
@@ -98,7 +98,7 @@ func nonEmpty(lines string) []string {
 }
 
 func (v *values) put(places string, c choice) {
-	for _, place := range strings.Fields(places) {
+	for place := range strings.FieldsSeq(places) {
 		v.choices[place] = c
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"k8s.io/kubernetes/pkg/printers"
 	"k8s.io/kubernetes/pkg/printers/internalversion"
 	clocktesting "k8s.io/utils/clock/testing"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/pkg/registry/apps/controllerrevision"
@@ -33,8 +32,8 @@ func TestColumns(t *testing.T) {
 
 	owned := func(owner metav1.OwnerReference) *appsv1.ControllerRevision {
 		return &appsv1.ControllerRevision{
-			ObjectMeta: metav1.ObjectMeta{Name: "r", CreationTimestamp: metav1.NewTime(now.Add(-3 * time.Hour)), OwnerReferences: []metav1.OwnerReference{owner}},
-			Revision:   7,
+			Name: "r", CreationTimestamp: metav1.NewTime(now.Add(-3 * time.Hour)), OwnerReferences: []metav1.OwnerReference{owner},
+			Revision: 7,
 		}
 	}
 	for name, test := range map[string]struct {
@@ -46,15 +45,15 @@ func TestColumns(t *testing.T) {
 			want:     []any{"", "<none>", int64(0), "<unknown>"},
 		},
 		"owned by a DaemonSet": {
-			revision: owned(metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "d", Controller: ptr.To(true)}),
+			revision: owned(metav1.OwnerReference{APIVersion: "apps/v1", Kind: "DaemonSet", Name: "d", Controller: new(true)}),
 			want:     []any{"r", "daemonset.apps/d", int64(7), "3h"},
 		},
 		"owner in the core group": {
-			revision: owned(metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: "p", Controller: ptr.To(true)}),
+			revision: owned(metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: "p", Controller: new(true)}),
 			want:     []any{"r", "pod/p", int64(7), "3h"},
 		},
 		"owner without a kind": {
-			revision: owned(metav1.OwnerReference{APIVersion: "v1", Name: "p", Controller: ptr.To(true)}),
+			revision: owned(metav1.OwnerReference{APIVersion: "v1", Name: "p", Controller: new(true)}),
 			want:     []any{"r", "p", int64(7), "3h"},
 		},
 		"owner is not a controller": {
@@ -62,7 +61,7 @@ func TestColumns(t *testing.T) {
 			want:     []any{"r", "<none>", int64(7), "3h"},
 		},
 		"owner with an invalid apiVersion": {
-			revision: owned(metav1.OwnerReference{APIVersion: "a/b/c", Kind: "DaemonSet", Name: "d", Controller: ptr.To(true)}),
+			revision: owned(metav1.OwnerReference{APIVersion: "a/b/c", Kind: "DaemonSet", Name: "d", Controller: new(true)}),
 			want:     []any{"r", "<none>", int64(7), "3h"},
 		},
 	} {

@@ -31,7 +31,6 @@ import (
 	"k8s.io/kubernetes/pkg/printers/internalversion"
 	upstream "k8s.io/kubernetes/pkg/registry/apps/controllerrevision"
 	"k8s.io/utils/clock"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	"github.com/pinnace-io/pinnace/internal/testing/strategytest"
@@ -248,7 +247,7 @@ func TestLikeUpstream(t *testing.T) {
 		revision.TypeMeta = metav1.TypeMeta{APIVersion: "apps/v1", Kind: "ControllerRevision"}
 		revision.Data.Raw, revision.Revision = []byte(data[random.Intn(len(data))]), int64(random.Intn(6)-1)
 		if random.Intn(3) == 0 {
-			owner := metav1.OwnerReference{APIVersion: []string{"apps/v1", "v1", ""}[random.Intn(3)], Kind: "DaemonSet", Name: "d", UID: "u", Controller: ptr.To(true)}
+			owner := metav1.OwnerReference{APIVersion: []string{"apps/v1", "v1", ""}[random.Intn(3)], Kind: "DaemonSet", Name: "d", UID: "u", Controller: new(true)}
 			revision.OwnerReferences = []metav1.OwnerReference{owner}
 		}
 		return revision

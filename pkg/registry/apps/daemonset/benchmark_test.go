@@ -33,12 +33,12 @@ func twoContainers() *appsv1.DaemonSet {
 				Limits:   corev1.ResourceList{"memory": resource.MustParse("500Mi")},
 			},
 			VolumeMounts:  []corev1.VolumeMount{{Name: "logs", MountPath: "/var/log"}},
-			LivenessProbe: &corev1.Probe{ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Path: "/healthz", Port: intstr.FromInt32(8080)}}},
+			LivenessProbe: &corev1.Probe{HTTPGet: &corev1.HTTPGetAction{Path: "/healthz", Port: intstr.FromInt32(8080)}},
 		}
 	}
 	pod := &ds.Spec.Template.Spec
 	pod.Containers = []corev1.Container{container("agent"), container("sidecar")}
-	pod.Volumes = []corev1.Volume{{Name: "logs", VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/var/log"}}}}
+	pod.Volumes = []corev1.Volume{{Name: "logs", HostPath: &corev1.HostPathVolumeSource{Path: "/var/log"}}}
 	pod.Tolerations = []corev1.Toleration{{Key: "node-role.kubernetes.io/control-plane", Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoSchedule}}
 	pod.ServiceAccountName = "agent"
 	return ds

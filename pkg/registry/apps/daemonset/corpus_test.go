@@ -32,8 +32,8 @@ import (
 
 func minimal() *appsv1.DaemonSet {
 	return &appsv1.DaemonSet{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DaemonSet"},
-		ObjectMeta: metav1.ObjectMeta{Name: "d", Namespace: namespace, ResourceVersion: "1"},
+		APIVersion: "apps/v1", Kind: "DaemonSet",
+		Name: "d", Namespace: namespace, ResourceVersion: "1",
 		Spec: appsv1.DaemonSetSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}},
 			Template: corev1.PodTemplateSpec{
@@ -65,7 +65,7 @@ func validMetadataMutations() []mutation {
 			ds.Annotations = map[string]string{"big": strings.Repeat("x", 256<<10-len("big")-n%60)}
 		},
 		func(ds *appsv1.DaemonSet, n int) {
-			ds.Status = appsv1.DaemonSetStatus{NumberReady: int32(n % 5), DesiredNumberScheduled: 7, CollisionCount: ptr.To(int32(n % 4))}
+			ds.Status = appsv1.DaemonSetStatus{NumberReady: int32(n % 5), DesiredNumberScheduled: 7, CollisionCount: new(int32(n % 4))}
 		},
 		func(ds *appsv1.DaemonSet, n int) {
 			ds.Status.Conditions = []appsv1.DaemonSetCondition{{Type: "X", Status: "maybe", Message: fmt.Sprint(n)}}
@@ -80,7 +80,7 @@ func validMetadataMutations() []mutation {
 func validSpecMutations() []mutation {
 	return []mutation{
 		func(ds *appsv1.DaemonSet, n int) { ds.Spec.MinReadySeconds = int32(n % 4) },
-		func(ds *appsv1.DaemonSet, n int) { ds.Spec.RevisionHistoryLimit = ptr.To(int32(n % 12)) },
+		func(ds *appsv1.DaemonSet, n int) { ds.Spec.RevisionHistoryLimit = new(int32(n % 12)) },
 		func(ds *appsv1.DaemonSet, _ int) {
 			ds.Spec.UpdateStrategy = appsv1.DaemonSetUpdateStrategy{Type: "OnDelete"}
 		},
@@ -90,13 +90,13 @@ func validSpecMutations() []mutation {
 		func(ds *appsv1.DaemonSet, _ int) { setStrategy(ds, "OnDelete", nil, nil) },
 		func(ds *appsv1.DaemonSet, _ int) { setStrategy(ds, "RollingUpdate", nil, nil) },
 		func(ds *appsv1.DaemonSet, n int) {
-			setStrategy(ds, "RollingUpdate", ptr.To(intstr.FromInt32(int32(1+n%5))), nil)
+			setStrategy(ds, "RollingUpdate", new(intstr.FromInt32(int32(1+n%5))), nil)
 		},
 		func(ds *appsv1.DaemonSet, _ int) {
-			setStrategy(ds, "RollingUpdate", ptr.To(intstr.FromString("0%")), ptr.To(intstr.FromString("25%")))
+			setStrategy(ds, "RollingUpdate", new(intstr.FromString("0%")), new(intstr.FromString("25%")))
 		},
 		func(ds *appsv1.DaemonSet, _ int) {
-			setStrategy(ds, "", ptr.To(intstr.FromInt32(0)), ptr.To(intstr.FromInt32(2)))
+			setStrategy(ds, "", new(intstr.FromInt32(0)), new(intstr.FromInt32(2)))
 		},
 	}
 }
@@ -123,7 +123,7 @@ func validTemplateMutations() []mutation {
 		template(func(t *corev1.PodTemplateSpec, _ int) { t.Spec.NodeSelector = map[string]string{} }),
 		template(func(t *corev1.PodTemplateSpec, _ int) { t.Spec.Containers[0].Args = []string{} }),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
-			t.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: ptr.To("g")}
+			t.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: new("g")}
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
 			t.Spec.Containers[0].Resources.Limits = corev1.ResourceList{"cpu": resource.MustParse("0.1m")}
@@ -132,13 +132,13 @@ func validTemplateMutations() []mutation {
 			t.Spec.Volumes = append(t.Spec.Volumes, corev1.Volume{Name: "v"})
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
-			t.Spec.Volumes = []corev1.Volume{{Name: "h", VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/x"}}}}
+			t.Spec.Volumes = []corev1.Volume{{Name: "h", HostPath: &corev1.HostPathVolumeSource{Path: "/x"}}}
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
 			t.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "A", Value: "1"}, {Name: "A", Value: "2"}}
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
-			t.Spec.Containers[0].LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt32(80)}}}
+			t.Spec.Containers[0].LivenessProbe = &corev1.Probe{HTTPGet: &corev1.HTTPGetAction{Port: intstr.FromInt32(80)}}
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
 			t.Spec.HostNetwork = true
@@ -184,7 +184,7 @@ func invalidObjectMutations() []mutation {
 		func(ds *appsv1.DaemonSet, _ int) { ds.Spec.MinReadySeconds = -1 },
 		func(ds *appsv1.DaemonSet, _ int) { ds.Spec.RevisionHistoryLimit = ptr.To[int32](-1) },
 		func(ds *appsv1.DaemonSet, n int) {
-			ds.Status = appsv1.DaemonSetStatus{NumberReady: -int32(n % 2), NumberAvailable: -1, CollisionCount: ptr.To(int32(n%5 - 2))}
+			ds.Status = appsv1.DaemonSetStatus{NumberReady: -int32(n % 2), NumberAvailable: -1, CollisionCount: new(int32(n%5 - 2))}
 		},
 	}
 }
@@ -227,7 +227,7 @@ func invalidTemplateMutations() []mutation {
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) { t.Spec.Tolerations = []corev1.Toleration{{Operator: "Maybe"}} }),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
-			t.Spec.EphemeralContainers = []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "e", Image: "img"}}}
+			t.Spec.EphemeralContainers = []corev1.EphemeralContainer{{Name: "e", Image: "img"}}
 		}),
 		template(func(t *corev1.PodTemplateSpec, _ int) {
 			t.Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{
@@ -264,8 +264,8 @@ func setStrategy(ds *appsv1.DaemonSet, kind appsv1.DaemonSetUpdateStrategyType, 
 // intOrPercent picks from a list of valid and invalid values, including nil.
 func intOrPercent(n int) *intstr.IntOrString {
 	values := []*intstr.IntOrString{
-		nil, ptr.To(intstr.FromInt32(0)), ptr.To(intstr.FromInt32(1)), ptr.To(intstr.FromInt32(-4)), ptr.To(intstr.FromString("0%")), ptr.To(intstr.FromString("25%")),
-		ptr.To(intstr.FromString("150%")), ptr.To(intstr.FromString("5")), ptr.To(intstr.FromString("x")), ptr.To(intstr.FromString("99999999999999999999%")),
+		nil, new(intstr.FromInt32(0)), new(intstr.FromInt32(1)), new(intstr.FromInt32(-4)), new(intstr.FromString("0%")), new(intstr.FromString("25%")),
+		new(intstr.FromString("150%")), new(intstr.FromString("5")), new(intstr.FromString("x")), new(intstr.FromString("99999999999999999999%")),
 	}
 	return values[n%len(values)]
 }

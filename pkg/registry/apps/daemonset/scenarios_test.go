@@ -6,6 +6,7 @@ package daemonset_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 
@@ -45,9 +46,7 @@ const (
 func scenarios() map[string][]step {
 	scenarios := map[string][]step{}
 	for _, some := range []map[string][]step{strategyScenarios(), generationScenarios(), statusScenarios(), selectorScenarios(), templateScenarios()} {
-		for name, scenario := range some {
-			scenarios[name] = scenario
-		}
+		maps.Copy(scenarios, some)
 	}
 	return scenarios
 }
@@ -439,7 +438,7 @@ func merge(target, patch any) any {
 // lookUp returns the JSON at a path such as a.b[0].c, or "" if it is absent. In a key, ~ stands for a dot.
 func lookUp(t *testing.T, document any, path string) string {
 	t.Helper()
-	for _, part := range strings.Split(path, ".") {
+	for part := range strings.SplitSeq(path, ".") {
 		key, rest, indexed := strings.Cut(strings.ReplaceAll(part, "~", "."), "[")
 		object, ok := document.(map[string]any)
 		if !ok {

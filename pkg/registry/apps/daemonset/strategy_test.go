@@ -55,7 +55,7 @@ func TestPrepareForCreate(t *testing.T) {
 	t.Parallel()
 	ds := normalized(t, func(ds *appsv1.DaemonSet) {
 		ds.Generation, ds.Status = 55, appsv1.DaemonSetStatus{NumberReady: 3, Conditions: []appsv1.DaemonSetCondition{{Type: "X"}}}
-		ds.Spec.Template.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: ptr.To("g")}
+		ds.Spec.Template.Spec.SchedulingGroup = &corev1.PodSchedulingGroup{PodGroupName: new("g")}
 	})
 	shared := ds.Annotations
 	daemonset.NewStrategy().PrepareForCreate(t.Context(), ds)
@@ -100,10 +100,10 @@ func TestPrepareForUpdate(t *testing.T) {
 		"update strategy":                     {change: func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.Type = "OnDelete" }, wantGeneration: 5, wantTemplateGeneration: 2},
 		"no rollingUpdate":                    {change: func(ds *appsv1.DaemonSet) { ds.Spec.UpdateStrategy.RollingUpdate = nil }, wantGeneration: 5, wantTemplateGeneration: 2},
 		"maxUnavailable": {change: func(ds *appsv1.DaemonSet) {
-			ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = ptr.To(intstr.FromInt32(2))
+			ds.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable = new(intstr.FromInt32(2))
 		}, wantGeneration: 5, wantTemplateGeneration: 2},
 		"maxSurge": {change: func(ds *appsv1.DaemonSet) {
-			ds.Spec.UpdateStrategy.RollingUpdate.MaxSurge = ptr.To(intstr.FromString("0%"))
+			ds.Spec.UpdateStrategy.RollingUpdate.MaxSurge = new(intstr.FromString("0%"))
 		}, wantGeneration: 5, wantTemplateGeneration: 2},
 		"selector": {change: func(ds *appsv1.DaemonSet) { ds.Spec.Selector.MatchLabels["l"] = "1" }, wantGeneration: 5, wantTemplateGeneration: 2},
 		"old object without a template generation": {changeOld: func(ds *appsv1.DaemonSet) { ds.Annotations = nil }, wantGeneration: 4, wantTemplateGeneration: 0},
@@ -151,8 +151,8 @@ func TestSpecHasNoOtherFields(t *testing.T) {
 		reflect.TypeFor[appsv1.RollingUpdateDaemonSet]():  {"MaxUnavailable", "MaxSurge"},
 	} {
 		var got []string
-		for i := range of.NumField() {
-			got = append(got, of.Field(i).Name)
+		for field := range of.Fields() {
+			got = append(got, field.Name)
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("fields of %v (-want +got):\n%s", of, diff)
@@ -224,7 +224,7 @@ func TestColumns(t *testing.T) {
 	}{
 		"everything": {
 			ds: &appsv1.DaemonSet{
-				ObjectMeta: metav1.ObjectMeta{Name: "d", CreationTimestamp: metav1.NewTime(now.Add(-5*time.Minute - 12*time.Second))},
+				Name: "d", CreationTimestamp: metav1.NewTime(now.Add(-5*time.Minute - 12*time.Second)),
 				Spec: appsv1.DaemonSetSpec{
 					Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}},
 					Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{

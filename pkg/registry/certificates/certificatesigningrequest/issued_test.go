@@ -12,6 +12,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"math/big"
+	"slices"
 	"testing"
 	"time"
 
@@ -53,7 +54,7 @@ func TestCountIssued(t *testing.T) {
 	const asked = 1000 * time.Second
 	requested := []gen.CSROption{gen.WithSigner("kubernetes.io/kubelet-serving"), gen.WithExpirationSeconds(int32(asked.Seconds()))}
 	issue := func(duration time.Duration) []gen.CSROption {
-		return append(requested[:len(requested):len(requested)], gen.WithCertificate(certificateOf(t, duration)))
+		return append(slices.Clip(requested), gen.WithCertificate(certificateOf(t, duration)))
 	}
 	terminating := func(csr *certificatesv1.CertificateSigningRequest) {
 		csr.DeletionTimestamp = &metav1.Time{Time: time.Now()}

@@ -35,8 +35,8 @@ type bundle = certificatesv1.ClusterTrustBundle
 
 func newBundle(name, signer, anchors string) *bundle {
 	return &bundle{
-		ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "1"},
-		Spec:       certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: anchors},
+		Name: name, ResourceVersion: "1",
+		Spec: certificatesv1.ClusterTrustBundleSpec{SignerName: signer, TrustBundle: anchors},
 	}
 }
 

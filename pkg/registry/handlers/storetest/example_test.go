@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/testing/memstore"
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
@@ -20,7 +19,7 @@ func ExampleCheck() {
 	store := handlers.Store[corev1.ConfigMap]{
 		List: h.List, Create: h.Create, Update: h.Update, Delete: h.Delete, Revision: h.Revision, Watch: h.Watch,
 	}
-	sample := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "default"}}
+	sample := &corev1.ConfigMap{Namespace: "default"}
 	fmt.Println(storetest.Check(context.Background(), store, sample))
 	// Output: <nil>
 }

@@ -88,8 +88,8 @@ func fillByKind(v reflect.Value, n int, parents []reflect.Type) {
 		v.Set(reflect.MakeMap(v.Type()))
 		v.SetMapIndex(newValue(v.Type().Key()), newValue(v.Type().Elem()))
 	case kind == reflect.Struct:
-		for i := range v.NumField() {
-			fill(v.Field(i), n, parents)
+		for _, field := range v.Fields() {
+			fill(field, n, parents)
 		}
 	}
 }

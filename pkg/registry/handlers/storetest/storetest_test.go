@@ -14,7 +14,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/pinnace-io/pinnace/internal/testing/memstore"
@@ -253,7 +252,7 @@ func TestCheck(t *testing.T) {
 				good := s
 				s.Create = slowly(s.Create)
 				c.damage(&s, good)
-				err := Check(t.Context(), s, &object{ObjectMeta: metav1.ObjectMeta{Namespace: "default"}})
+				err := Check(t.Context(), s, &object{Namespace: "default"})
 				if (err == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(err), c.want) {
 					t.Errorf("got %v, want %q", err, c.want)
 				}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
@@ -17,7 +16,7 @@ import (
 
 func TestUsersCannotTakeOverAnAccount(t *testing.T) {
 	old := &pkiv1alpha1.ACMEAccount{
-		ObjectMeta: metav1.ObjectMeta{Name: "a"},
+		Name: "a",
 		Spec: pkiv1alpha1.ACMEAccountSpec{
 			CredentialName: "c", CredentialUID: "1", PublicKey: []byte{1}, ExternalAccountBinding: []byte("{}"), Deactivated: true,
 		},

@@ -23,7 +23,7 @@ import (
 type credential = pkiv1alpha1.ACMECredential
 
 func valid() *credential {
-	return &credential{ObjectMeta: metav1.ObjectMeta{Name: "web"}, Spec: pkiv1alpha1.ACMECredentialSpec{
+	return &credential{Name: "web", Spec: pkiv1alpha1.ACMECredentialSpec{
 		SignerName: "pinnace.dev/serving", Names: []string{"*.example.test"}, ExpirationTime: metav1.Unix(1, 0),
 		CreatorKey: make([]byte, acmecred.KeySize),
 	}}

@@ -17,8 +17,8 @@ import (
 func TestValidate(t *testing.T) {
 	const id = "0123456789abcdef"
 	ca := &pkiv1alpha1.CertificateAuthority{
-		ObjectMeta: metav1.ObjectMeta{Name: "web"},
-		Spec:       pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: id, PublishFor: &metav1.Duration{}, RetireKeyIDs: []string{id}},
+		Name: "web",
+		Spec: pkiv1alpha1.CertificateAuthoritySpec{RotateKeyID: id, PublishFor: &metav1.Duration{}, RetireKeyIDs: []string{id}},
 	}
 	if errs := NewStrategy().Validate(t.Context(), ca); len(errs) > 0 {
 		t.Error(errs)
@@ -38,7 +38,7 @@ func TestColumns(t *testing.T) {
 	created := metav1.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
 	columns := NewColumns(clocktesting.NewFakePassiveClock(created.Add(time.Minute)))
 	got := columns.Cells(&pkiv1alpha1.CertificateAuthority{
-		ObjectMeta: metav1.ObjectMeta{Name: "web", CreationTimestamp: created},
+		Name: "web", CreationTimestamp: created,
 		Status: pkiv1alpha1.CertificateAuthorityStatus{Generated: true, Keys: []pkiv1alpha1.AuthorityKey{
 			{Phase: pkiv1alpha1.KeyActive, NotAfter: metav1.NewTime(created.AddDate(1, 0, 0))}, {Phase: pkiv1alpha1.KeyPending},
 		}},

@@ -10,7 +10,6 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/validate/content"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/endpoints/request"
@@ -48,7 +47,7 @@ func (Strategy) Review(_ context.Context, issuance *pkiv1alpha1.CertificateIssua
 func CSR(issuance *pkiv1alpha1.CertificateIssuance) *certificatesv1.CertificateSigningRequest {
 	spec := issuance.Spec
 	return &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: cmp.Or(issuance.Name, "certificateissuance"), Labels: issuance.Labels, Annotations: issuance.Annotations},
+		Name: cmp.Or(issuance.Name, "certificateissuance"), Labels: issuance.Labels, Annotations: issuance.Annotations,
 		Spec: certificatesv1.CertificateSigningRequestSpec{
 			Request: spec.Request, SignerName: spec.SignerName, Usages: spec.Usages, ExpirationSeconds: spec.ExpirationSeconds,
 		},

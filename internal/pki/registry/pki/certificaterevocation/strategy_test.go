@@ -40,7 +40,7 @@ func TestValidateSpec(t *testing.T) {
 }
 
 func TestStrategy(t *testing.T) {
-	s, old := NewStrategy(), &pkiv1alpha1.CertificateRevocation{ObjectMeta: metav1.ObjectMeta{Name: "0a.web"}, Spec: spec{SerialNumber: "0a"}}
+	s, old := NewStrategy(), &pkiv1alpha1.CertificateRevocation{Name: "0a.web", Spec: spec{SerialNumber: "0a"}}
 	s.PrepareForCreate(t.Context(), old)
 	if old.Spec.Reason != pkiv1alpha1.ReasonUnspecified {
 		t.Errorf("reason = %q, want unspecified", old.Spec.Reason)

@@ -22,7 +22,7 @@ var issued = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 func newRecord() *pkiv1alpha1.IssuedCertificate {
 	return &pkiv1alpha1.IssuedCertificate{
-		ObjectMeta: metav1.ObjectMeta{Name: "0a", CreationTimestamp: metav1.NewTime(issued)},
+		Name: "0a", CreationTimestamp: metav1.NewTime(issued),
 		Spec: pkiv1alpha1.IssuedCertificateSpec{
 			SerialNumber: "0a", SubjectAltNames: []string{"DNS:a", "DNS:b", "DNS:c", "DNS:d"}, Issuer: "CN=ca", NotAfter: metav1.NewTime(issued.Add(time.Hour)),
 			SignerName: "example.com/web", Requester: "ada", Request: pkiv1alpha1.RequestReference{Name: "web"},

@@ -31,7 +31,7 @@ func (s Strategy) Review(ctx context.Context, _ *authenticationv1.SelfSubjectRev
 		return nil, apierrors.NewBadRequest("no user present on request")
 	}
 	response := &authenticationv1.SelfSubjectReview{
-		ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(s.clock.Now())},
+		CreationTimestamp: metav1.NewTime(s.clock.Now()),
 		Status: authenticationv1.SelfSubjectReviewStatus{UserInfo: authenticationv1.UserInfo{
 			Username: self.GetName(), UID: self.GetUID(), Groups: self.GetGroups(),
 			Extra: map[string]authenticationv1.ExtraValue{},

@@ -30,9 +30,9 @@ func deletionTime() time.Time { return time.Date(2026, 5, 4, 3, 2, 1, 0, time.UT
 
 func stored(changes ...func(*corev1.Namespace)) *corev1.Namespace {
 	ns := &corev1.Namespace{
-		ObjectMeta: metav1.ObjectMeta{UID: "1-2-3", CreationTimestamp: metav1.Unix(1700000000, 0)},
-		Spec:       corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{corev1.FinalizerKubernetes}},
-		Status:     corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
+		UID: "1-2-3", CreationTimestamp: metav1.Unix(1700000000, 0),
+		Spec:   corev1.NamespaceSpec{Finalizers: []corev1.FinalizerName{corev1.FinalizerKubernetes}},
+		Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive},
 	}
 	for _, change := range changes {
 		change(ns)

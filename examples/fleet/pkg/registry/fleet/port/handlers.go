@@ -9,7 +9,6 @@ import (
 
 	fleetv1 "example.com/fleet/pkg/apis/fleet/v1"
 	"example.com/fleet/pkg/harbor"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/pkg/registry/handlers"
 )
@@ -24,7 +23,7 @@ func NewHandlers(office *harbor.Office) Handlers { return Handlers{office: offic
 func (h Handlers) List(context.Context, handlers.Query) ([]fleetv1.Port, error) {
 	var ports []fleetv1.Port
 	for _, name := range h.office.Ports() {
-		ports = append(ports, fleetv1.Port{ObjectMeta: metav1.ObjectMeta{Name: name}, Open: !h.office.IsClosed(name)})
+		ports = append(ports, fleetv1.Port{Name: name, Open: !h.office.IsClosed(name)})
 	}
 	return ports, nil
 }
