@@ -37,6 +37,7 @@ linters:
     - importas
     - ineffassign
     - misspell
+    - modernize
     - nolintlint
     - revive
     - staticcheck
@@ -86,6 +87,9 @@ linters:
 
     misspell:
       ignore-rules: [creater]  # rest.Creater
+
+    modernize:
+      disable: [omitzero]  # JSON tags decide stored bytes and OpenAPI, and follow those of Kubernetes
 
     nolintlint:
       require-explanation: true
