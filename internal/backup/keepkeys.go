@@ -16,7 +16,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
 // caComparison describes how the CAs in the replaced data relate to those in the restored data.
@@ -29,7 +28,7 @@ type caComparison struct {
 }
 
 func ringDir(dataDir, authority string) keyring.Dir {
-	if authority == signers.OwnAuthority {
+	if authority == keyring.OwnAuthority {
 		return keyring.Dir(filepath.Join(dataDir, datadir.PKIDir))
 	}
 	return keyring.Dir(filepath.Join(dataDir, datadir.PKIDir, datadir.AuthoritiesDir, authority))
@@ -39,13 +38,13 @@ func authoritiesIn(dataDir string) []string {
 	if !datadir.Exists(filepath.Join(dataDir, datadir.PKIDir)) {
 		return nil
 	}
-	return append([]string{signers.OwnAuthority}, datadir.Authorities(dataDir)...)
+	return append([]string{keyring.OwnAuthority}, datadir.Authorities(dataDir)...)
 }
 
 // keepKeys merges the CA keys in sourceDataDir into the restored data.
 func (m *trustMerger) keepKeys(ctx context.Context, sourceDataDir string) (c caComparison, _ error) {
 	for _, authority := range authoritiesIn(sourceDataDir) {
-		own, target := authority == signers.OwnAuthority, ringDir(m.restored, authority)
+		own, target := authority == keyring.OwnAuthority, ringDir(m.restored, authority)
 		archived, found, _ := target.Load(ctx) // ignore the error: the server reports invalid files at startup
 		replaced, err := ringDir(sourceDataDir, authority).Salvage(ctx, archived)
 		switch {
@@ -158,7 +157,7 @@ func (m *trustMerger) keepServerCertificates(sourceDataDir string, ring keyring.
 
 // isOtherServer reports whether two data directories belong to different servers, that is, their CAs share no key.
 func isOtherServer(ctx context.Context, a, b string) bool {
-	first, foundFirst, _ := ringDir(a, signers.OwnAuthority).Load(ctx)
-	second, foundSecond, _ := ringDir(b, signers.OwnAuthority).Load(ctx)
+	first, foundFirst, _ := ringDir(a, keyring.OwnAuthority).Load(ctx)
+	second, foundSecond, _ := ringDir(b, keyring.OwnAuthority).Load(ctx)
 	return foundFirst && foundSecond && !first.IsRelated(second)
 }

@@ -14,8 +14,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/pinnace-io/pinnace/internal/cli/caclient"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -115,7 +115,7 @@ func replaceCAs(ctx context.Context, c *clientCommand, authorities *caclient.Aut
 		remaining = append(remaining, replacementErrors(plan, all)...)
 	}
 	var webhooks []caclient.Webhook
-	own := slices.Contains(names, signers.OwnAuthority) && !authorities.InCluster()
+	own := slices.Contains(names, keyring.OwnAuthority) && !authorities.InCluster()
 	if own {
 		webhooks, _ = authorities.Webhooks(ctx) // shown only if the wait fails, after which the user may have no login
 	}
@@ -208,7 +208,7 @@ func keptKey(plan caclient.Removal) *pkiv1alpha1.AuthorityKey {
 }
 
 func errProvided(authority *pkiv1alpha1.CertificateAuthority) error {
-	if authority.Name == signers.OwnAuthority {
+	if authority.Name == keyring.OwnAuthority {
 		return fmt.Errorf("CA %s was not replaced, because you provided it: stop all replicas, replace or remove ca.crt and ca.key in <data-dir>/pki, "+
 			`remove serving.* and admin.* there, run "pinnace accept-loss --keys --database", start them, and run this command again`, authority.Name)
 	}
@@ -239,7 +239,7 @@ func printNextSteps(c *clientCommand, replaced []*pkiv1alpha1.CertificateAuthori
 	write("Next steps:")
 	tokenStep := `Tokens still work. Delete any in "pinnace token list" that are not yours.`
 	for _, authority := range replaced {
-		if authority.Name == signers.OwnAuthority {
+		if authority.Name == keyring.OwnAuthority {
 			tokenStep = `All tokens end with CA pinnace. Delete the ended ones in "pinnace token list", and any that are not yours.`
 			write(`- Replace all copies of admin.kubeconfig, and reissue every other kubeconfig with "pinnace kubeconfig create".`)
 			// These steps apply only to external etcd. Always print them, because the API does not show which kind of etcd is used.

@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -171,7 +171,7 @@ func (a *Authorities) newServerRootSince(ctx context.Context, plan Removal) (tim
 	roots, active := plan.rootsAndActive()
 	// Without a client certificate, the user may be behind a proxy that hides the certificate that machines see.
 	config := a.client.Config
-	mayBeHidden := plan.Name == signers.OwnAuthority && config.CertFile == "" && len(config.CertData) == 0
+	mayBeHidden := plan.Name == keyring.OwnAuthority && config.CertFile == "" && len(config.CertData) == 0
 	if err != nil || active == nil {
 		return time.Time{}, err
 	}

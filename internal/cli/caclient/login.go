@@ -18,7 +18,7 @@ import (
 	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
 // ServerRoots returns the current root certificates of a standalone server's own CA. The result is empty if that CA did not issue
@@ -27,7 +27,7 @@ func (c *Client) ServerRoots(ctx context.Context) ([]*x509.Certificate, error) {
 	if c.InCluster {
 		return nil, nil
 	}
-	roots, err := c.Roots(ctx, signers.OwnAuthority)
+	roots, err := c.Roots(ctx, keyring.OwnAuthority)
 	if err != nil {
 		// Fall back to the trust bundle of the kube-apiserver-client signer, which every user can read. Other signers' bundles
 		// are not safe to use, because less trusted users may be able to write them.

@@ -11,7 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -32,7 +32,7 @@ func (a *Authorities) Rotate(ctx context.Context, name string, publishFor *metav
 		case authority.Status.FromFiles:
 			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it: replace the files of an intermediate, "+
 				"or add another authority and move the signers to it", name)
-		case !authority.Status.Generated && name == signers.OwnAuthority:
+		case !authority.Status.Generated && name == keyring.OwnAuthority:
 			return fmt.Errorf("CA %s comes from files, so the server cannot rotate it", name)
 		case !authority.Status.Generated:
 			return fmt.Errorf(`the server did not generate CA %s, so it cannot rotate it alone: run "pinnace ca csr %[1]s", `+
@@ -90,14 +90,14 @@ func PlanReplacement(authority *pkiv1alpha1.CertificateAuthority, keepExternal b
 
 // Replace asks the server to carry out the results of PlanReplacement.
 func (a *Authorities) Replace(ctx context.Context, removals []Removal) error {
-	withOwn := slices.ContainsFunc(removals, func(removal Removal) bool { return removal.Name == signers.OwnAuthority })
+	withOwn := slices.ContainsFunc(removals, func(removal Removal) bool { return removal.Name == keyring.OwnAuthority })
 	requests := map[string][]string{}
 	for _, removal := range removals {
 		target := removal.Name
 		if withOwn {
 			// Send all key IDs in one request. Replacing the server's own CA invalidates the user's credentials, so a later
 			// request would fail.
-			target = signers.OwnAuthority
+			target = keyring.OwnAuthority
 		}
 		requests[target] = append(requests[target], removal.RemovedIDs()...)
 	}

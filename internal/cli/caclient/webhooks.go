@@ -18,7 +18,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -51,7 +50,7 @@ func (a Authorities) replacement(ctx context.Context) (string, error) {
 	if a.InCluster() {
 		return "", errors.New("only a standalone server suspends webhooks, but your kubeconfig is for a cluster")
 	}
-	own, err := a.Get(ctx, signers.OwnAuthority)
+	own, err := a.Get(ctx, keyring.OwnAuthority)
 	if err != nil {
 		return "", err
 	}
@@ -61,7 +60,7 @@ func (a Authorities) replacement(ctx context.Context) (string, error) {
 // SuspendedWebhooks reports whether a completed replacement has suspended all webhooks.
 func (r Removal) SuspendedWebhooks() bool {
 	active := KeyIDs(r.CertificateAuthority, pkiv1alpha1.KeyActive)
-	return r.Name == signers.OwnAuthority && slices.Contains(active, r.Annotations[keyring.ReplacementAnnotation])
+	return r.Name == keyring.OwnAuthority && slices.Contains(active, r.Annotations[keyring.ReplacementAnnotation])
 }
 
 // Webhooks lists the webhooks of a standalone server. There are none unless it serves custom resources.

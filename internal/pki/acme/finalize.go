@@ -25,6 +25,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/issuance"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
@@ -35,7 +36,7 @@ import (
 
 // grantsLogins reports whether a signer's certificates could log in, or could pass for those of the API server.
 func grantsLogins(signer *signing.Signer, forClients bool) bool {
-	isForAPIServer := signers.IsKubernetes(signer.Name()) || signer.Authority() == signers.OwnAuthority
+	isForAPIServer := signers.IsKubernetes(signer.Name()) || signer.Authority() == keyring.OwnAuthority
 	return isForAPIServer || (forClients && signer.MayGrantLogins())
 }
 

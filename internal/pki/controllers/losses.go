@@ -106,7 +106,7 @@ func (s *signerLoader) rememberKeys(ctx context.Context, config *apissigners.Con
 		}
 	}
 	// This replica may have yet to load another's change of the server's own CA.
-	if own, found := s.catalog.Get(apissigners.OwnAuthority); found && o.state.CheckKey(own.Name, own.Ring) == nil {
+	if own, found := s.catalog.Get(keyring.OwnAuthority); found && o.state.CheckKey(own.Name, own.Ring) == nil {
 		rings[own.Name] = own.Ring
 	}
 	return o.state.Save(ctx, rings)

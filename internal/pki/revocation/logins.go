@@ -22,9 +22,9 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -66,7 +66,7 @@ func (e *entry) identifyLogin(certificate *x509.Certificate) {
 	}
 	e.loginID = fmt.Sprintf("X509SHA256=%x", sha256.Sum256(certificate.Raw))
 	// Earlier releases did not set status.login. A certificate from a client CA has no authority.
-	if e.Status.Login || e.Status.Authority == signers.OwnAuthority || e.Status.Authority == "" {
+	if e.Status.Login || e.Status.Authority == keyring.OwnAuthority || e.Status.Authority == "" {
 		e.user = certificate.Subject.CommonName
 		e.loginKey = certs.KeyID(certificate)
 	}
@@ -96,7 +96,7 @@ func (c Config) isLogin(t target) bool {
 	if !found {
 		return c.clientIssuer(t.chain) != nil
 	}
-	return authority == signers.OwnAuthority || c.GrantsLogins(key.Chain)
+	return authority == keyring.OwnAuthority || c.GrantsLogins(key.Chain)
 }
 
 // stoppedGrants describes the grants that the named revocations stop.

@@ -26,7 +26,6 @@ import (
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -212,7 +211,7 @@ func (c Config) resolveCertificate(ctx context.Context, chain []*x509.Certificat
 		}
 	}
 	now := c.Clock.Now()
-	if t.status.Authority == signers.OwnAuthority && isAdmin(certificate) {
+	if t.status.Authority == keyring.OwnAuthority && isAdmin(certificate) {
 		// Revoke the administrator's key too. Even if this certificate has expired, a renewed certificate for the key may be valid.
 		t.status.AdminKeyID = certs.KeyID(certificate)
 		if last := now.Add(adminLifetime); last.After(certificate.NotAfter) {
@@ -268,7 +267,7 @@ func signersOf(authority cacontroller.Authority) []string {
 	for _, signer := range slices.Concat(authority.Signers, authority.PodSigners) {
 		names = append(names, signer.Name)
 	}
-	if authority.Name == signers.OwnAuthority {
+	if authority.Name == keyring.OwnAuthority {
 		names = append(names, certificatesv1.KubeAPIServerClientSignerName)
 	}
 	if len(names) == 0 {

@@ -10,6 +10,7 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -69,7 +70,7 @@ func Default() *Configuration {
 	config := &Configuration{APIVersion: APIVersion, Kind: Kind}
 	for _, name := range kubernetesSigners() {
 		if name != certificates.LegacyUnknownSignerName {
-			config.Signers = append(config.Signers, Signer{SignerName: name, Authority: OwnAuthority})
+			config.Signers = append(config.Signers, Signer{SignerName: name, Authority: keyring.OwnAuthority})
 		}
 	}
 	return config

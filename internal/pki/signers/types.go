@@ -6,8 +6,6 @@ package signers
 import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 )
 
 // The apiVersion and kind of the file.
@@ -15,9 +13,6 @@ const (
 	APIVersion = "pinnace.dev/v1alpha1"
 	Kind       = "SignersConfiguration"
 )
-
-// OwnAuthority is the name of the server's own CA. No entry in Configuration.Authorities can have this name.
-const OwnAuthority = keyring.OwnAuthority
 
 // Configuration is the content of the --signers-config file.
 type Configuration struct {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/certs/x509name"
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
 )
 
@@ -39,7 +40,7 @@ func Validate(config *Configuration) field.ErrorList {
 		errs = append(errs, field.NotSupported(field.NewPath("kind"), config.Kind, []string{Kind}))
 	}
 
-	authorities := sets.New(OwnAuthority)
+	authorities := sets.New(keyring.OwnAuthority)
 	for i, authority := range config.Authorities {
 		path := field.NewPath("authorities").Index(i)
 		errs = append(errs, validateName(authority.Name, authorities, path.Child("name"))...)
@@ -56,7 +57,7 @@ func Validate(config *Configuration) field.ErrorList {
 		errs = append(errs, validateAuthorityRef(signer.Authority, authorities, path.Child("authority"))...)
 		errs = append(errs, signer.validate(path)...)
 	}
-	errs = append(errs, validatePodSigners(config.PodSigners, authorities.Delete(OwnAuthority), names)...)
+	errs = append(errs, validatePodSigners(config.PodSigners, authorities.Delete(keyring.OwnAuthority), names)...)
 	return append(errs, config.Retention.validate(field.NewPath("retention"))...)
 }
 
@@ -172,7 +173,7 @@ func (s Signer) validate(path *field.Path) field.ErrorList {
 	case !s.CertificateAuthorities:
 	case IsKubernetes(s.SignerName):
 		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "not supported for kubernetes.io signers"))
-	case s.Authority == OwnAuthority:
+	case s.Authority == keyring.OwnAuthority:
 		errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), "a subordinate of the server's own CA could authenticate as any user"))
 	}
 	if s.NativeRequests && IsKubernetes(s.SignerName) {

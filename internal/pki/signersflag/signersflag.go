@@ -17,6 +17,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/klog/v2"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
@@ -60,7 +61,7 @@ func (r Record) checkAuthorities(ctx context.Context) error {
 	for _, stored := range response.Kvs {
 		name := path.Base(string(stored.Key))
 		isNamed := func(a signers.Authority) bool { return a.Name == name }
-		if name != signers.OwnAuthority && !slices.ContainsFunc(signers.Standalone().Authorities, isNamed) {
+		if name != keyring.OwnAuthority && !slices.ContainsFunc(signers.Standalone().Authorities, isNamed) {
 			return fmt.Errorf("this database was last used with --signers-config, and the built-in signers lack its CA %q: %s", name, remedy)
 		}
 	}

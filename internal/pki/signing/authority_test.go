@@ -27,6 +27,7 @@ import (
 	"k8s.io/klog/v2"
 	testclock "k8s.io/utils/clock/testing"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/pki/signing"
@@ -348,7 +349,7 @@ func TestExpiringAuthority(t *testing.T) {
 			var logged []string
 			ctx := klog.NewContext(t.Context(), funcr.New(func(_, args string) { logged = append(logged, args) }, funcr.Options{}))
 			config := signers.Default()
-			config.Signers = []signers.Signer{{SignerName: "example.com/*", Authority: signers.OwnAuthority, MinDuration: &signers.Duration{Duration: month}}}
+			config.Signers = []signers.Signer{{SignerName: "example.com/*", Authority: keyring.OwnAuthority, MinDuration: &signers.Duration{Duration: month}}}
 			s, err := signing.New(ctx, config, signing.Options{Own: own, Clock: testclock.NewFakePassiveClock(tt.now)})
 			require.NoError(t, err)
 			if all := strings.Join(logged, "\n"); !strings.Contains(all, tt.log) || (tt.log == "") != (all == "") {

@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 )
 
@@ -24,7 +25,7 @@ func (s *Signer) checkEscalation(id *identity, isCA bool) error {
 	}
 	roots := s.clientCAs()
 	switch {
-	case s.config.Authority == signers.OwnAuthority, s.authority.chainsTo(roots, s.clock.Now()):
+	case s.config.Authority == keyring.OwnAuthority, s.authority.chainsTo(roots, s.clock.Now()):
 		return refuse("this server trusts CA %q for client authentication, so this signer does not issue %s", s.authority.name, what)
 	case s.authority.mayChainTo(roots):
 		return refuse("this server might trust CA %q for client authentication, so this signer does not issue %s; add the chain up to the root to certificateFile",
@@ -36,7 +37,7 @@ func (s *Signer) checkEscalation(id *identity, isCA bool) error {
 // MayGrantLogins reports whether this server or its cluster may accept the signer's certificates as logins.
 func (s *Signer) MayGrantLogins() bool {
 	roots := s.clientCAs()
-	return signers.IsKubernetes(s.Name()) || s.config.Authority == signers.OwnAuthority ||
+	return signers.IsKubernetes(s.Name()) || s.config.Authority == keyring.OwnAuthority ||
 		s.authority.chainsTo(roots, s.clock.Now()) || s.authority.mayChainTo(roots)
 }
 

@@ -18,6 +18,7 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
+	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
 	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
@@ -112,9 +113,9 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 		signer.clock, signer.authority, signer.clientCAs = o.Clock, authorities[signer.config.Authority], o.clientCAs
 		signer.compromised = o.Compromised
 		switch a := signer.authority; {
-		case a == nil && signer.config.Authority == signers.OwnAuthority:
-			errs = append(errs, field.Invalid(path.Child("authority"), signers.OwnAuthority, "this server has no CA of its own; add one to authorities"))
-		case a != nil && a.maxPathLen == 0 && a.name != signers.OwnAuthority && signer.config.CertificateAuthorities:
+		case a == nil && signer.config.Authority == keyring.OwnAuthority:
+			errs = append(errs, field.Invalid(path.Child("authority"), keyring.OwnAuthority, "this server has no CA of its own; add one to authorities"))
+		case a != nil && a.maxPathLen == 0 && a.name != keyring.OwnAuthority && signer.config.CertificateAuthorities:
 			reason := fmt.Sprintf("the path length limit of CA %q allows no subordinate CAs", a.name)
 			errs = append(errs, field.Forbidden(path.Child("certificateAuthorities"), reason))
 		}
@@ -141,8 +142,8 @@ func New(ctx context.Context, config *signers.Configuration, o Options) (*Signer
 	if len(errs) > 0 {
 		return nil, errs.ToAggregate()
 	}
-	if used[signers.OwnAuthority] {
-		s.authorities = append(s.authorities, authorities[signers.OwnAuthority])
+	if used[keyring.OwnAuthority] {
+		s.authorities = append(s.authorities, authorities[keyring.OwnAuthority])
 	}
 	for _, configured := range config.Authorities {
 		s.authorities = append(s.authorities, authorities[configured.Name])
@@ -161,11 +162,11 @@ func openAuthorities(ctx context.Context, config *signers.Configuration, o Optio
 	all := map[string]*authority{}
 	var errs, problems field.ErrorList
 	if o.Own.Certificate != nil {
-		own, err := newAuthority(signers.OwnAuthority, append([]*x509.Certificate{o.Own.Certificate}, o.Own.Issuers...), o.Own.Key)
+		own, err := newAuthority(keyring.OwnAuthority, append([]*x509.Certificate{o.Own.Certificate}, o.Own.Issuers...), o.Own.Key)
 		if err != nil {
 			errs = append(errs, field.InternalError(field.NewPath("authorities"), fmt.Errorf("the server's own CA: %w", err)))
 		}
-		all[signers.OwnAuthority] = own
+		all[keyring.OwnAuthority] = own
 	}
 	for i, configured := range config.Authorities {
 		path := field.NewPath("authorities").Index(i)

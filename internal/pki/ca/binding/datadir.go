@@ -17,7 +17,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/atomicfile"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/progress"
 )
 
@@ -75,7 +74,7 @@ func (d DataDir) CheckEmbedded(ctx context.Context) error {
 }
 
 func (d DataDir) authority(name string) keyring.Dir {
-	if name == signers.OwnAuthority {
+	if name == keyring.OwnAuthority {
 		return keyring.Dir(d.pki(""))
 	}
 	return keyring.Dir(d.pki(filepath.Join(datadir.AuthoritiesDir, name)))
@@ -87,7 +86,7 @@ func (d DataDir) forgetMissing(ctx context.Context, state *State) error {
 		return nil
 	}
 	// The database may know none of them, if its loss was accepted too.
-	names := slices.Concat([]string{signers.OwnAuthority}, state.claim.Authorities, state.stored.claim().Authorities)
+	names := slices.Concat([]string{keyring.OwnAuthority}, state.claim.Authorities, state.stored.claim().Authorities)
 	var missing []string
 	for _, name := range names {
 		dir := d.authority(name)
@@ -130,10 +129,10 @@ func (d DataDir) checkDatabase(ctx context.Context, b *Binding) (*State, error) 
 	if err != nil {
 		return nil, err
 	}
-	if state != nil && state.adopted && d.hasRun() && !state.claim.Accept.Keys && !state.Knows(signers.OwnAuthority) {
+	if state != nil && state.adopted && d.hasRun() && !state.claim.Accept.Keys && !state.Knows(keyring.OwnAuthority) {
 		// The database has no CertificateAuthority objects, for example because it is from v0.1.0.
 		next := state.stored.clone()
-		next.Authorities[signers.OwnAuthority] = anyKey
+		next.Authorities[keyring.OwnAuthority] = anyKey
 		if err := state.write(ctx, next); err != nil {
 			return nil, err
 		}
@@ -151,8 +150,8 @@ func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring
 	if err != nil {
 		return err
 	}
-	if !d.authority(signers.OwnAuthority).HasKey() {
-		if err := state.CheckKey(signers.OwnAuthority, keyring.Ring{}); err != nil {
+	if !d.authority(keyring.OwnAuthority).HasKey() {
+		if err := state.CheckKey(keyring.OwnAuthority, keyring.Ring{}); err != nil {
 			return err
 		}
 	}
@@ -160,8 +159,8 @@ func (d DataDir) OpenOwnCA(ctx context.Context, b *Binding, open func() (keyring
 	if err != nil {
 		return err
 	}
-	if err := state.CheckKey(signers.OwnAuthority, ring); err != nil {
+	if err := state.CheckKey(keyring.OwnAuthority, ring); err != nil {
 		return err
 	}
-	return state.Save(ctx, map[string]keyring.Ring{signers.OwnAuthority: ring})
+	return state.Save(ctx, map[string]keyring.Ring{keyring.OwnAuthority: ring})
 }

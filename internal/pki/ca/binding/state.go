@@ -13,7 +13,6 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/progress"
 )
 
@@ -61,7 +60,7 @@ func (s *State) keyLost(authority, problem, restore, effect, flags string) error
 	switch {
 	case s.binding.Service != "":
 		place = "its Secret"
-	case authority == signers.OwnAuthority:
+	case authority == keyring.OwnAuthority:
 		place, source = "pki/ca.key in the data directory", "put it back, copy the CA from another replica"
 	}
 	return fmt.Errorf(`CA %q %w, because %s %s: %s, %s "pinnace restore", or %s with %s`,

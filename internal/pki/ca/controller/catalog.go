@@ -68,7 +68,7 @@ func (a Authority) signerNames() (names []string) {
 // Describe returns the CAs of a configuration, starting with the server's own. rings holds their key rings, by name.
 func Describe(config *signers.Configuration, rings map[string]keyring.Ring) []Authority {
 	config = signers.WithDefaults(config)
-	all := []Authority{{Name: signers.OwnAuthority}}
+	all := []Authority{{Name: keyring.OwnAuthority}}
 	for _, entry := range config.Authorities {
 		authority := Authority{Name: entry.Name, Ring: rings[entry.Name], Config: entry}
 		authority.Generated = !authority.FromFiles() && len(authority.Ring.Keys) > 0 && authority.Ring.IsGenerated(entry.Name)
@@ -141,7 +141,7 @@ func (c *Catalog) AuthorityOf(keyID string) (_ string, found bool) {
 }
 
 func (c *Catalog) configured() []Authority {
-	return ptr.Deref(c.described.Load(), []Authority{{Name: signers.OwnAuthority}})
+	return ptr.Deref(c.described.Load(), []Authority{{Name: keyring.OwnAuthority}})
 }
 
 // All returns the CAs, starting with the server's own.
@@ -151,14 +151,14 @@ func (c *Catalog) All() []Authority {
 		return all[1:]
 	}
 	all[0].Ring = c.Own()
-	all[0].Generated = all[0].Ring.IsGenerated(signers.OwnAuthority)
+	all[0].Generated = all[0].Ring.IsGenerated(keyring.OwnAuthority)
 	return all
 }
 
 // Get returns a CA by name.
 func (c *Catalog) Get(name string) (Authority, bool) {
 	all := c.configured()
-	if name == signers.OwnAuthority {
+	if name == keyring.OwnAuthority {
 		all = c.All()
 	}
 	if i := slices.IndexFunc(all, func(a Authority) bool { return a.Name == name }); i >= 0 {

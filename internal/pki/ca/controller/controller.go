@@ -22,7 +22,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
@@ -148,7 +147,7 @@ func (c Controller) reconcileAll(ctx context.Context) (time.Duration, error) {
 		// Pass the leaked key IDs on to the other CAs only after the server's own CA has been replaced. Before that, a leaked
 		// client certificate could still request certificates from their new keys, and a leaked keyring.Ring.SharingKey could
 		// decrypt those keys.
-		if authority.Name == signers.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
+		if authority.Name == keyring.OwnAuthority && !c.Catalog.Own().Has(object.Spec.ReplaceKeyIDs...) {
 			leakedKeyIDs = object.Spec.ReplaceKeyIDs
 		}
 		if err != nil {
@@ -188,13 +187,13 @@ func (c Controller) reconcile(ctx context.Context, authority Authority, object *
 	}
 	var unused []string
 	var unusedErr error
-	if authority.Name == signers.OwnAuthority {
+	if authority.Name == keyring.OwnAuthority {
 		r.adminExpiry, r.revocationDelay = c.AdminExpiry(), max(c.Propagation, c.OwnStaleness+time.Second)
 		unused, unusedErr = c.unusedAuthorities()
 	}
 	stepErr := errors.Join(c.advance(ctx, &r), unusedErr)
 	id := r.Ring.Replacement
-	if authority.Name == signers.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
+	if authority.Name == keyring.OwnAuthority && object.Annotations[keyring.ReplacementAnnotation] != id {
 		metav1.SetMetaDataAnnotation(&object.ObjectMeta, keyring.ReplacementAnnotation, id)
 		if object, err = c.API.CertificateAuthorities().Update(ctx, object, metav1.UpdateOptions{}); err != nil {
 			return time.Time{}, errors.Join(stepErr, err)

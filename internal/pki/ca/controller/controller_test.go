@@ -71,14 +71,14 @@ func newFixture(t *testing.T) *fixture {
 	})
 	f := &fixture{
 		host: fake.NewClientset(), clock: clocktesting.NewFakePassiveClock(begin),
-		rings: map[string]keyring.Ring{signers.OwnAuthority: newRing(t, signers.OwnAuthority, nil), "web": newRing(t, "web", nil)},
+		rings: map[string]keyring.Ring{keyring.OwnAuthority: newRing(t, keyring.OwnAuthority, nil), "web": newRing(t, "web", nil)},
 		config: &signers.Configuration{
 			Authorities: []signers.Authority{{Name: "web"}},
 			Signers:     []signers.Signer{{SignerName: "example.com/web", Authority: "web", MaxDuration: &signers.Duration{Duration: 30 * day}}},
 		},
 	}
 	f.Controller = Controller{
-		Catalog: &Catalog{Own: func() keyring.Ring { return f.rings[signers.OwnAuthority] }}, Store: f,
+		Catalog: &Catalog{Own: func() keyring.Ring { return f.rings[keyring.OwnAuthority] }}, Store: f,
 		API: api.PKIV1alpha1(), TrustBundles: f.host.CertificatesV1().ClusterTrustBundles(),
 		AdminExpiry: func() time.Time { return begin.Add(day) },
 		Stored:      func() ([]string, error) { return []string{"old", "web"}, nil },
@@ -174,8 +174,8 @@ func TestUnpublishedKeyDoesNotSign(t *testing.T) {
 
 func TestReplacementCoversAllLeakedCAs(t *testing.T) {
 	f := newFixture(t)
-	leakedKeyIDs := []string{f.rings[signers.OwnAuthority].Active().ID(), f.rings["web"].Active().ID()}
-	f.setSpec(t, signers.OwnAuthority, pkiv1alpha1.CertificateAuthoritySpec{ReplaceKeyIDs: leakedKeyIDs})
+	leakedKeyIDs := []string{f.rings[keyring.OwnAuthority].Active().ID(), f.rings["web"].Active().ID()}
+	f.setSpec(t, keyring.OwnAuthority, pkiv1alpha1.CertificateAuthoritySpec{ReplaceKeyIDs: leakedKeyIDs})
 	f.reconcileAt(t, 0)
 	f.wantPublished(t, "Active")
 	for name, ring := range f.rings {
@@ -186,7 +186,7 @@ func TestReplacementCoversAllLeakedCAs(t *testing.T) {
 	// Replicas may trust the old key for f.OwnStaleness, so the replacement must stay in progress for that long.
 	for _, elapsed := range []time.Duration{f.OwnStaleness, f.OwnStaleness + time.Second} {
 		f.reconcileAt(t, elapsed)
-		if got, want := f.get(t, signers.OwnAuthority).Status.Progressing, elapsed == f.OwnStaleness; got != want {
+		if got, want := f.get(t, keyring.OwnAuthority).Status.Progressing, elapsed == f.OwnStaleness; got != want {
 			t.Errorf("progressing after %s = %t, want %t", elapsed, got, want)
 		}
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
@@ -37,7 +36,7 @@ type CSROptions struct {
 
 func (a Authority) checkImportable() error {
 	switch {
-	case a.Name == signers.OwnAuthority:
+	case a.Name == keyring.OwnAuthority:
 		return errors.New("the server's own CA stays local, because its certificates are logins; use the CA of another signer")
 	case a.FromFiles():
 		return fmt.Errorf("CA %s comes from files: replace those, or add an authority without certificateFile", a.Name)

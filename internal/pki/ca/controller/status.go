@@ -15,7 +15,6 @@ import (
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
-	"github.com/pinnace-io/pinnace/internal/pki/signers"
 	"github.com/pinnace-io/pinnace/internal/printable"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -71,7 +70,7 @@ func (a Authority) renewalAdvice() string {
 	switch {
 	case a.FromFiles():
 		return "replace its files"
-	case a.Name == signers.OwnAuthority:
+	case a.Name == keyring.OwnAuthority:
 		return `replace ca.crt in the data directory, and for a new ca.key also run "pinnace accept-loss --keys --database"`
 	}
 	return fmt.Sprintf(`run "pinnace ca csr %s", and import the certificate for that CSR`, a.Name)
