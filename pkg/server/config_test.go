@@ -9,16 +9,21 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/pinnace-io/pinnace/internal/builtingroups"
 	"github.com/pinnace-io/pinnace/internal/etcd"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
+	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	"github.com/pinnace-io/pinnace/pkg/registry"
 	"github.com/pinnace-io/pinnace/pkg/server/options"
 )
 
@@ -193,4 +198,40 @@ func TestConfigIncludesOutOfTreeGroups(t *testing.T) {
 			t.Errorf("%s is not enabled", served.As)
 		}
 	}
+}
+
+// Only the private CA checks revocations, so a server without its group would let a revoked certificate log in.
+func TestRevocationsNeedThePKIGroup(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	open := func(extension options.Extension) error {
+		c, err := NewConfig(t.Context(), newOptions(t, dir, func(o *options.Options) { require.NoError(t, o.Extend(extension)) }))
+		if err != nil {
+			return err
+		}
+		return c.Close(t.Context())
+	}
+	without := map[string]options.Extension{
+		"only its own group": {OmitBuiltinAPIs: true, Groups: []registry.Group{fleet()}},
+		"CSRs":               {OmitBuiltinAPIs: true, Groups: registry.Groups()},
+	}
+	require.NoError(t, open(options.Extension{}))
+	for _, extension := range without {
+		require.NoError(t, open(extension)) // nothing is revoked yet
+	}
+
+	c := newConfig(t, newOptions(t, dir, nil))
+	stored, err := c.Generic.RESTOptionsGetter.GetRESTOptions(
+		schema.GroupResource{Group: pkiv1alpha1.GroupName, Resource: "certificaterevocations"}, &pkiv1alpha1.CertificateRevocation{})
+	require.NoError(t, err)
+	_, err = c.core.Backend.KV().Put(t.Context(), path.Join(stored.StorageConfig.Prefix, stored.ResourcePrefix, "1"), "{}")
+	require.NoError(t, errors.Join(err, c.Close(t.Context())))
+
+	for name, extension := range without {
+		if err, want := open(extension), "the database has revoked certificates"; !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got the error %v, want %q", name, err, want)
+		}
+	}
+	require.NoError(t, open(options.Extension{Groups: []registry.Group{fleet()}}))
+	require.NoError(t, open(options.Extension{OmitBuiltinAPIs: true, Groups: builtingroups.Aggregated()}))
 }

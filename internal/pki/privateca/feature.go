@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -22,6 +23,7 @@ import (
 
 	"github.com/pinnace-io/pinnace/internal/apiserver/replacement"
 	"github.com/pinnace-io/pinnace/internal/apiserver/serving"
+	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
 	"github.com/pinnace-io/pinnace/internal/pki/grantstate"
 	"github.com/pinnace-io/pinnace/internal/pki/rollback"
 	"github.com/pinnace-io/pinnace/internal/server"
@@ -74,8 +76,10 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (parts server.P
 		guards = append(guards, replacement.Guard{Latest: core.OwnCA.Replacement})
 	}
 	groups, served, err := c.servedGroups(core)
-	if err != nil || !served {
-		return server.Parts{AfterPlugins: afterPlugins(guards)}, err
+	if err != nil {
+		return server.Parts{}, err
+	} else if !served {
+		return server.Parts{AfterPlugins: afterPlugins(guards)}, checkNoRevocations(ctx, core.Database)
 	}
 	if c.ACMEURL != nil {
 		// The ACME listener has no certificate yet. The loopback certificate, which comes first, has the same type of key.
@@ -150,6 +154,25 @@ func (c Config) servedGroups(core *server.Core) (_ groups, served bool, _ error)
 		return groups{}, false, fmt.Errorf("--signers-config: %w", cmp.Or(noCSRs, noPKI))
 	}
 	return groups{}, false, nil
+}
+
+// checkNoRevocations is for a server without the private CA, at which a revoked certificate could log in again.
+func checkNoRevocations(ctx context.Context, db server.Database) error {
+	if db.Settings.Standalone == nil {
+		return nil // the host authenticates the clients
+	}
+	ctx, cancel := context.WithTimeout(ctx, db.Settings.ServerRun.RequestTimeout)
+	defer cancel()
+	prefix := etcdkeys.Prefix(db.Settings.EtcdPrefix(), pkiv1alpha1.GroupName+"/"+etcdkeys.Revocations)
+	found, err := db.Backend.KV().Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if err != nil {
+		return fmt.Errorf("looking for revocations: %w", err)
+	}
+	if found.Count > 0 {
+		return fmt.Errorf("the database has revoked certificates, which could log in to a server without %s: "+
+			"do not set OmitBuiltinAPIs, or use another --data-dir and --etcd-prefix", pkiv1alpha1.GroupName)
+	}
+	return nil
 }
 
 // listen opens the listeners for CRLs and ACME. After an error, it returns those that it has opened.
