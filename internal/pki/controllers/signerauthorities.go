@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/lasterror"
 	cacontroller "github.com/pinnace-io/pinnace/internal/pki/ca/controller"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	"github.com/pinnace-io/pinnace/internal/pki/csr"
@@ -259,13 +260,11 @@ func (s *signerLoader) reloadCAs(ctx context.Context) error {
 
 // pollCAs reloads CAs that have changed in the store, for example by a rotation or a restore, until ctx is done.
 func (s *signerLoader) pollCAs(ctx context.Context) {
-	var logged string
+	var logged lasterror.Tracker
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		recheckErr := s.recheckLosses(ctx)
-		if err := errors.Join(recheckErr, s.Refresh(ctx)); err == nil {
-			logged = ""
-		} else if ctx.Err() == nil && err.Error() != logged {
-			logged = err.Error()
+		err := errors.Join(recheckErr, s.Refresh(ctx))
+		if ctx.Err() == nil && logged.Changed(err) && err != nil {
 			klog.FromContext(ctx).Error(err, "Failed to reload CAs; keeping the previous ones")
 		}
 	}, s.pollPeriod)

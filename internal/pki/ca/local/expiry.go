@@ -16,6 +16,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/pki/servercerts"
+	"github.com/pinnace-io/pinnace/internal/printable"
 )
 
 type servingCert struct {
@@ -63,7 +64,7 @@ func (s servingCert) check(*http.Request) error {
 		return err
 	}
 	if s.now().After(leaf.NotAfter) {
-		return fmt.Errorf("the serving certificate expired at %s", leaf.NotAfter.UTC().Format(time.RFC3339))
+		return fmt.Errorf("the serving certificate expired at %s", printable.Time(leaf.NotAfter))
 	}
 	return nil
 }
