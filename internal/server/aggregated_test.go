@@ -40,7 +40,7 @@ func TestGroupServedByCRDs(t *testing.T) {
 		"unserved spoke": {"", []resource.Version{{Name: "v2"}, {Name: "v1", Unserved: true}}, false},
 	} {
 		m := aggregatedMode{Config: &Config{}, cluster: &rest.Config{Host: cluster.URL}}
-		toys := registry.Group{Group: resource.Group{Name: "toys.example.com", Version: c.versions[0].Name, Versions: c.versions}}
+		toys := registry.Group{Name: "toys.example.com", Version: c.versions[0].Name, Versions: c.versions}
 		m.Settings.Aggregated, m.Settings.Available = &Aggregated{GroupSuffix: c.suffix}, []Group{{Group: toys}}
 		err := m.selectGroups(t.Context())
 		if (err != nil) != c.conflict || (err != nil && !strings.Contains(err.Error(), "toys.example.com/v1 from CustomResourceDefinitions")) {

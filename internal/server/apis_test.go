@@ -34,10 +34,10 @@ type listWithPorts[Ports ~[]int] struct {
 
 func TestListsThatReachAnAuthorsEncoderAreCopied(t *testing.T) {
 	t.Parallel()
-	group := registry.Group{Group: resource.Group{Version: "v1", Resources: []resource.Resource{
+	group := registry.Group{Version: "v1", Resources: []resource.Resource{
 		{Plural: "plain", NewList: func() runtime.Object { return &listWithPorts[[]int]{} }},
 		{Plural: "sorted", NewList: func() runtime.Object { return &listWithPorts[sortedPorts]{} }},
-	}}}
+	}}
 	if diff := cmp.Diff(map[string]string{"plain": "v1"}, hubVersions(group, []string{"plain", "sorted"})); diff != "" {
 		t.Errorf("lists without a copy (-want +got):\n%s", diff)
 	}

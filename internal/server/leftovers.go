@@ -40,12 +40,12 @@ func (c *Config) leftoverGuardFor(group scheme.Served) (leftoverGuard, error) {
 	if err != nil {
 		return leftoverGuard{}, fmt.Errorf("--kubeconfig: %w", err)
 	}
-	guard := leftovers.Guard{Host: leftovers.Host{
+	guard := leftovers.Guard{
 		Cache:       c.Informers.Core().V1().Namespaces().Lister(), // admission has the same informer
 		Client:      client.Namespaces(),
 		Authorizer:  c.Generic.Authorization.Authorizer,
 		ClockOffset: m.clusterClock.Offset,
-	}}
+	}
 	if c.Backend != nil {
 		guard.Record = leftovers.NewClusterRecord(c.Backend.KV(), c.Backend.HealthChecks(), c.Settings.EtcdPrefix(), group.As.Group)
 	}

@@ -58,7 +58,7 @@ func fakeSignerAuthorizer(allowed []string, broken ...string) authorizer.Uncondi
 
 func csr(signer string, change ...func(*certificatesv1.CertificateSigningRequest)) *certificatesv1.CertificateSigningRequest {
 	out := &certificatesv1.CertificateSigningRequest{
-		ObjectMeta: metav1.ObjectMeta{Name: "c"}, Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: signer},
+		Name: "c", Spec: certificatesv1.CertificateSigningRequestSpec{SignerName: signer},
 	}
 	for _, c := range change {
 		c(out)

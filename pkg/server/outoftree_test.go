@@ -59,16 +59,14 @@ func (shipStrategy) NamespaceScoped() bool { return true }
 func fleet() registry.Group {
 	newShip, newList := func() runtime.Object { return &Ship{} }, func() runtime.Object { return &ShipList{} }
 	return registry.Group{
-		Group: resource.Group{
-			Name: "fleet.test", Version: "v1",
-			Install: func(scheme *runtime.Scheme, gv schema.GroupVersion) error {
-				scheme.AddKnownTypes(gv, newShip(), newList())
-				scheme.AddKnownTypes(schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}, newShip(), newList())
-				metav1.AddToGroupVersion(scheme, gv)
-				return nil
-			},
-			Resources: []resource.Resource{{Kind: "Ship", Plural: "ships", Singular: "ship", Namespaced: true, New: newShip, NewList: newList}},
+		Name: "fleet.test", Version: "v1",
+		Install: func(scheme *runtime.Scheme, gv schema.GroupVersion) error {
+			scheme.AddKnownTypes(gv, newShip(), newList())
+			scheme.AddKnownTypes(schema.GroupVersion{Group: gv.Group, Version: runtime.APIVersionInternal}, newShip(), newList())
+			metav1.AddToGroupVersion(scheme, gv)
+			return nil
 		},
+		Resources: []resource.Resource{{Kind: "Ship", Plural: "ships", Singular: "ship", Namespaced: true, New: newShip, NewList: newList}},
 		Storage: func(deps registry.Deps) (map[string]rest.Storage, error) {
 			decisions := shipStrategy{ObjectTyper: deps.Scheme, NameGenerator: names.SimpleNameGenerator}
 			store := &genericregistry.Store{
@@ -81,13 +79,13 @@ func fleet() registry.Group {
 			return map[string]rest.Storage{"ships": store}, store.CompleteWithOptions(&generic.StoreOptions{RESTOptions: deps.RESTOptions})
 		},
 		Definitions: func(ref common.ReferenceCallback) map[string]common.OpenAPIDefinition {
-			ship := spec.Schema{SchemaProps: spec.SchemaProps{Type: []string{"object"}, Properties: map[string]spec.Schema{
+			ship := spec.Schema{Type: []string{"object"}, Properties: map[string]spec.Schema{
 				"apiVersion": *spec.StringProperty(), "kind": *spec.StringProperty(), "port": *spec.StringProperty(),
 				"metadata": {SchemaProps: spec.SchemaProps{Ref: ref(metav1.ObjectMeta{}.OpenAPIModelName())}},
-			}}}
-			list := spec.Schema{SchemaProps: spec.SchemaProps{Type: []string{"object"}, Properties: map[string]spec.Schema{
-				"items": *spec.ArrayProperty(&spec.Schema{SchemaProps: spec.SchemaProps{Ref: ref(Ship{}.OpenAPIModelName())}}),
-			}}}
+			}}
+			list := spec.Schema{Type: []string{"object"}, Properties: map[string]spec.Schema{
+				"items": *spec.ArrayProperty(&spec.Schema{Ref: ref(Ship{}.OpenAPIModelName())}),
+			}}
 			return map[string]common.OpenAPIDefinition{
 				Ship{}.OpenAPIModelName():     {Schema: ship, Dependencies: []string{metav1.ObjectMeta{}.OpenAPIModelName()}},
 				ShipList{}.OpenAPIModelName(): {Schema: list, Dependencies: []string{Ship{}.OpenAPIModelName()}},

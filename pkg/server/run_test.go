@@ -424,7 +424,7 @@ func TestWaitReadyWithoutResponse(t *testing.T) {
 
 func TestWaitReadyWithoutAClient(t *testing.T) {
 	t.Parallel()
-	s := clientOf(&rest.Config{Host: "https://server", TLSClientConfig: rest.TLSClientConfig{CAFile: "/nonexistent"}})
+	s := clientOf(&rest.Config{Host: "https://server", CAFile: "/nonexistent"})
 	if err := s.WaitReady(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "creating the loopback client: ") {
 		t.Errorf("WaitReady returned %v, want an error about the loopback client", err)
 	}

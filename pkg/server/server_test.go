@@ -37,7 +37,7 @@ import (
 
 func toyGroup(build func() (map[string]rest.Storage, error), resources ...resource.Resource) registry.Group {
 	return registry.Group{
-		Group:   resource.Group{Name: "toys.example.com", Version: "v1", Resources: resources},
+		Name: "toys.example.com", Version: "v1", Resources: resources,
 		Storage: func(registry.Deps) (map[string]rest.Storage, error) { return build() },
 	}
 }

@@ -117,8 +117,8 @@ func TestListsMatchUpstream(t *testing.T) {
 func daemonSetList(images ...string) *appsv1.DaemonSetList {
 	list := &appsv1.DaemonSetList{ResourceVersion: "9", Items: []appsv1.DaemonSet{}}
 	for i, image := range images {
-		set := appsv1.DaemonSet{Name: fmt.Sprint(i), UID: types.UID(fmt.Sprint("uid-", i)), ResourceVersion: "1"}
-		set.Labels = map[string]string{"image": image}
+		set := appsv1.DaemonSet{Name: fmt.Sprint(i), UID: types.UID(fmt.Sprint("uid-", i)), ResourceVersion: "1",
+			Labels: map[string]string{"image": image}}
 		list.Items = append(list.Items, set)
 	}
 	return list

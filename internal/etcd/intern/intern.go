@@ -93,7 +93,7 @@ func (p *Pool) walk(v reflect.Value) {
 			return
 		}
 		for _, field := range v.Fields() {
-			if field := field; field.CanSet() {
+			if field.CanSet() {
 				p.walk(field)
 			}
 		}

@@ -165,7 +165,7 @@ func TestPodSignerRecoversFromHostProblems(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, logs := capturingLogs(t)
 		host := fake.NewClientset(&certificatesv1.PodCertificateRequest{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
+			Namespace: "shop", Name: "web", Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
 		})
 		// When Pinnace serves certificates.k8s.io in place of kube-apiserver, the group has no PodCertificateRequests.
 		host.Resources = []*metav1.APIResourceList{{GroupVersion: "certificates.k8s.io/v1", APIResources: []metav1.APIResource{{Name: "clustertrustbundles"}}}}
@@ -228,7 +228,7 @@ func TestPodLifetimeIsStoredBeforeSigning(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, _ := capturingLogs(t)
 			host := fake.NewClientset(&certificatesv1.PodCertificateRequest{
-				ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
+				Namespace: "shop", Name: "web", Spec: certificatesv1.PodCertificateRequestSpec{SignerName: "example.com/pods"},
 			})
 			host.Resources = []*metav1.APIResourceList{{
 				GroupVersion: "certificates.k8s.io/v1", APIResources: []metav1.APIResource{{Name: "podcertificaterequests"}, {Name: "clustertrustbundles"}},

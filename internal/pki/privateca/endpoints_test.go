@@ -26,8 +26,8 @@ func TestWrappedStatusEndpointKeepsAllMethods(t *testing.T) {
 	if wrapper == reflect.TypeOf(generated) {
 		t.Fatal("the status endpoint was not wrapped")
 	}
-	for i := range reflect.TypeOf(generated).NumMethod() {
-		if name := reflect.TypeOf(generated).Method(i).Name; !hasMethod(wrapper, name) {
+	for method := range reflect.TypeOf(generated).Methods() {
+		if name := method.Name; !hasMethod(wrapper, name) {
 			t.Errorf("the wrapper lacks method %s", name)
 		}
 	}

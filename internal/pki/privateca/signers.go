@@ -16,7 +16,6 @@ import (
 	"k8s.io/klog/v2"
 	"k8s.io/utils/clock"
 
-	"github.com/pinnace-io/pinnace/internal/controllers"
 	"github.com/pinnace-io/pinnace/internal/files/datadir"
 	"github.com/pinnace-io/pinnace/internal/kube/kubegroups"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/binding"
@@ -74,7 +73,7 @@ func (s *services) newStandaloneSigners(ctx context.Context, options signing.Opt
 	if core.Settings.Standalone.RunsController(signer.Name) {
 		datadir.WarnIfCAsUnused(klog.FromContext(ctx), core.Settings.DataDir, s.hasCA)
 	}
-	return &server.Signers{Elected: controllers.Elected{Lead: csr.Lead, Run: csr.Run}, KeyChecks: keyChecks}, nil
+	return &server.Signers{Lead: csr.Lead, Run: csr.Run, KeyChecks: keyChecks}, nil
 }
 
 func (s *services) newAggregatedSigners(ctx context.Context, options signing.Options) (*server.Signers, error) {
@@ -101,5 +100,5 @@ func (s *services) newAggregatedSigners(ctx context.Context, options signing.Opt
 	if err := revocation.CheckFormerGroup(ctx, core.Backend.KV(), core.Settings.EtcdPrefix(), s.groups.pki.Group, s.catalog.All()); err != nil {
 		return nil, err
 	}
-	return &server.Signers{Elected: controllers.Elected{Lead: csr.Lead, Run: csr.Run}}, nil
+	return &server.Signers{Lead: csr.Lead, Run: csr.Run}, nil
 }

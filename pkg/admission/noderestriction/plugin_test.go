@@ -9,7 +9,6 @@ import (
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -39,7 +38,7 @@ func TestPlugin(t *testing.T) {
 	csrs, leases := certificatesv1.SchemeGroupVersion.WithResource("certificatesigningrequests"), coordinationv1.SchemeGroupVersion.WithResource("leases")
 	own, others := gen.WithRequest(gen.RequestFor(t, pkix.Name{CommonName: "system:node:a"})), gen.WithRequest(gen.RequestFor(t, pkix.Name{CommonName: "system:node:b"}))
 	lease := func(name string) runtime.Object {
-		return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		return &coordinationv1.Lease{Name: name}
 	}
 	const noRequest = `certificatesigningrequests.certificates.k8s.io "x" is forbidden: `
 	const noLease = `leases.coordination.k8s.io "x" is forbidden: `

@@ -13,7 +13,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/admission"
@@ -33,7 +32,6 @@ import (
 	upstream "k8s.io/kubernetes/plugin/pkg/admission/security/podsecurity"
 	"k8s.io/pod-security-admission/api"
 	psametrics "k8s.io/pod-security-admission/metrics"
-	"k8s.io/utils/ptr"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
@@ -62,24 +60,24 @@ func labelsByNamespace() map[string]map[string]string {
 }
 
 func namespace(name string, labels map[string]string) *corev1.Namespace {
-	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}}
+	return &corev1.Namespace{Name: name, Labels: labels}
 }
 
 func daemonSets() map[string]*appsv1.DaemonSet {
 	pods := map[string]corev1.PodSpec{
 		"plain": {Containers: []corev1.Container{{Name: "c"}}},
-		"vm":    {Containers: []corev1.Container{{Name: "c"}}, RuntimeClassName: ptr.To("vm")},
-		"host":  {Containers: []corev1.Container{{Name: "c", SecurityContext: &corev1.SecurityContext{Privileged: ptr.To(true)}}}, HostNetwork: true},
+		"vm":    {Containers: []corev1.Container{{Name: "c"}}, RuntimeClassName: new("vm")},
+		"host":  {Containers: []corev1.Container{{Name: "c", SecurityContext: &corev1.SecurityContext{Privileged: new(true)}}}, HostNetwork: true},
 		"good": {
-			SecurityContext: &corev1.PodSecurityContext{RunAsNonRoot: ptr.To(true), SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}},
+			SecurityContext: &corev1.PodSecurityContext{RunAsNonRoot: new(true), SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault}},
 			Containers: []corev1.Container{{Name: "c", SecurityContext: &corev1.SecurityContext{
-				AllowPrivilegeEscalation: ptr.To(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+				AllowPrivilegeEscalation: new(false), Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
 			}}},
 		},
 	}
 	out := map[string]*appsv1.DaemonSet{}
 	for name, pod := range pods {
-		out[name] = &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: appsv1.DaemonSetSpec{Template: corev1.PodTemplateSpec{Spec: pod}}}
+		out[name] = &appsv1.DaemonSet{Name: name, Spec: appsv1.DaemonSetSpec{Template: corev1.PodTemplateSpec{Spec: pod}}}
 	}
 	return out
 }

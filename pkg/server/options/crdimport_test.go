@@ -21,7 +21,7 @@ func TestImportCRDsNeedsAStoredGroup(t *testing.T) {
 	computed := stored
 	computed.Computed = true
 	group := func(name string, r resource.Resource) registry.Group {
-		return registry.Group{Group: resource.Group{Name: name, Resources: []resource.Resource{r}}}
+		return registry.Group{Name: name, Resources: []resource.Resource{r}}
 	}
 	o, flags := &Options{Cluster: &Cluster{}}, pflag.NewFlagSet("", pflag.ContinueOnError)
 	o.extension.Groups = []registry.Group{group("apps", stored), group("meters.example.com", computed)}

@@ -254,7 +254,6 @@ type field struct {
 func fieldsOf(t reflect.Type) []field {
 	var out []field
 	for f := range t.Fields() {
-		f := f
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case name == "-" || !f.IsExported():
