@@ -36,8 +36,8 @@ func ReferencedSize(v reflect.Value) (size int64) {
 		}
 	case reflect.Struct:
 		if v.Type() != reflect.TypeFor[time.Time]() { // a time.Time points only to a shared Location
-			for _, field := range v.Fields() {
-				size += ReferencedSize(field)
+			for i := range v.NumField() { //nolint:modernize // Fields would describe each field, for every object that is measured
+				size += ReferencedSize(v.Field(i))
 			}
 		}
 	}

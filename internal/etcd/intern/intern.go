@@ -92,8 +92,8 @@ func (p *Pool) walk(v reflect.Value) {
 			}
 			return
 		}
-		for _, field := range v.Fields() {
-			if field.CanSet() {
+		for i := range v.NumField() { //nolint:modernize // Fields would describe each field, for every decoded object
+			if field := v.Field(i); field.CanSet() {
 				p.walk(field)
 			}
 		}
