@@ -6,13 +6,11 @@ package doctor
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -49,7 +47,7 @@ func (insp *inspection) checkAuthorities(ctx context.Context, servedAs schema.Gr
 			continue
 		}
 		finding := Finding{Status: Warning, Message: "CA " + authority.Name + ": " + authority.Status.Message}
-		if len(authority.Status.Keys) == 0 || strings.Contains(authority.Status.Message, acmecred.ListenerFailure) {
+		if len(authority.Status.Keys) == 0 || authority.Status.ListenerFailing {
 			finding.Status = Problem
 		}
 		for _, key := range authority.Status.Keys {

@@ -99,8 +99,8 @@ func (s *Server) keepCertificateCurrent(ctx context.Context) {
 			delay = firstDelay
 		} else {
 			pause, delay = delay, min(2*delay, maxDelay)
-			err = fmt.Errorf("%s for %s from signer %s (--acme-serving-signer): %w",
-				acmecred.ListenerFailure, s.URL.Hostname(), s.ServingSigner, err)
+			err = fmt.Errorf("%w for %s from signer %s (--acme-serving-signer): %w",
+				acmecred.ErrListener, s.URL.Hostname(), s.ServingSigner, err)
 		}
 		if pause > time.Second && ctx.Err() == nil { // the first attempts of a starting server can fail
 			s.setProblem(ctx, err)

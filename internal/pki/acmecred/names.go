@@ -71,5 +71,5 @@ func Allows(patterns []string, name string) bool {
 	return false
 }
 
-// ListenerFailure starts the part of a CA's status message by which doctor recognizes that ACME is about to stop.
-const ListenerFailure = "the ACME listener cannot get a certificate"
+// ErrListener makes the status of a CA report that ACME is about to stop.
+var ErrListener = errors.New("the ACME listener cannot get a certificate")

@@ -89,6 +89,8 @@ signers: [{signerName: example.com/device, authority: corp}, {signerName: pinnac
 	s.start(t)
 	wantMessages(t, fmt.Sprint(l.handshake(t, root.PEM(), 0)), "remote error")
 	s.awaitOutput(t, "doctor", "the ACME listener cannot get a certificate")
+	authority, _ := s.get(t, "/apis/pki.pinnace.dev/v1alpha1/certificateauthorities/corp")
+	wantMessages(t, string(authority), `"listenerFailing":true`)
 	health, _ := s.get(t, "/readyz/listeners")
 	wantMessages(t, string(health), "[-]acme")
 	s.wantMetric(t, `pinnace_listener_healthy{listener="acme"} 0`)

@@ -86,6 +86,9 @@ type CertificateAuthorityStatus struct {
 	// message explains why the server cannot act on the spec or publish the CA, or what the CA needs soon.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// listenerFailing is true while the ACME listener cannot get its certificate. The message has the cause.
+	// +optional
+	ListenerFailing bool `json:"listenerFailing,omitempty"`
 	// progressing is true while the keys may not be in effect in every trust bundle and on every replica.
 	// +optional
 	Progressing bool `json:"progressing,omitempty"`

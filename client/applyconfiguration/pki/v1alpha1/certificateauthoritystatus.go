@@ -32,6 +32,8 @@ type CertificateAuthorityStatusApplyConfiguration struct {
 	Keys []AuthorityKeyApplyConfiguration `json:"keys,omitempty"`
 	// message explains why the server cannot act on the spec or publish the CA, or what the CA needs soon.
 	Message *string `json:"message,omitempty"`
+	// listenerFailing is true while the ACME listener cannot get its certificate. The message has the cause.
+	ListenerFailing *bool `json:"listenerFailing,omitempty"`
 	// progressing is true while the keys may not be in effect in every trust bundle and on every replica.
 	Progressing *bool `json:"progressing,omitempty"`
 	// missingKeys are keys of an intermediate CA that a user has replaced. Until nextPhaseTime, certificates that they
@@ -132,6 +134,14 @@ func (b *CertificateAuthorityStatusApplyConfiguration) WithKeys(values ...*Autho
 // If called multiple times, the Message field is set to the value of the last call.
 func (b *CertificateAuthorityStatusApplyConfiguration) WithMessage(value string) *CertificateAuthorityStatusApplyConfiguration {
 	b.Message = &value
+	return b
+}
+
+// WithListenerFailing sets the ListenerFailing field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ListenerFailing field is set to the value of the last call.
+func (b *CertificateAuthorityStatusApplyConfiguration) WithListenerFailing(value bool) *CertificateAuthorityStatusApplyConfiguration {
+	b.ListenerFailing = &value
 	return b
 }
 

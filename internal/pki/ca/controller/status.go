@@ -5,6 +5,7 @@ package controller
 
 import (
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/pinnace-io/pinnace/internal/files/userfile"
+	"github.com/pinnace-io/pinnace/internal/pki/acmecred"
 	"github.com/pinnace-io/pinnace/internal/pki/ca/keyring"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/printable"
@@ -36,6 +38,7 @@ func (r rotation) status(missing []pkiv1alpha1.AuthorityKey) pkiv1alpha1.Certifi
 		problems = append(problems, "it signs only for pods, and has no CRL: "+r.WithoutCRL.Error())
 	}
 	if r.problem != nil {
+		status.ListenerFailing = errors.Is(r.problem, acmecred.ErrListener)
 		problems = append(problems, strings.Split(r.problem.Error(), "\n")...)
 	}
 	for _, key := range r.Ring.Keys {

@@ -1039,6 +1039,13 @@ func schema_pkg_apis_pki_v1alpha1_CertificateAuthorityStatus(ref common.Referenc
 							Format:      "",
 						},
 					},
+					"listenerFailing": {
+						SchemaProps: spec.SchemaProps{
+							Description: "listenerFailing is true while the ACME listener cannot get its certificate. The message has the cause.",
+							Type:        []string{"boolean"},
+							Format:      "",
+						},
+					},
 					"progressing": {
 						SchemaProps: spec.SchemaProps{
 							Description: "progressing is true while the keys may not be in effect in every trust bundle and on every replica.",
