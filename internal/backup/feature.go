@@ -55,17 +55,17 @@ func (c Config) awaitData(ctx context.Context, db server.Database) error {
 }
 
 func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, error) {
-	var tasks []server.Task
+	var parts server.Parts
 	if c.CronJob != "" {
 		cronJobs := core.HostClient.BatchV1().CronJobs(core.Settings.Aggregated.Namespace)
-		tasks = append(tasks, func(ctx context.Context) { ExportCronJobMetrics(ctx, cronJobs, c.CronJob) })
+		parts.Tasks = append(parts.Tasks, func(ctx context.Context) { ExportCronJobMetrics(ctx, cronJobs, c.CronJob) })
 	}
 	if core.Settings.DataDir != "" {
-		tasks = append(tasks, c.dataDirTasks(ctx, core)...)
+		parts.Tasks = append(parts.Tasks, c.dataDirTasks(ctx, core)...)
 	} else if c.Dir != "" {
 		server.LogIgnoredFlag(ctx, "--backup-dir")
 	}
-	return server.Parts{Tasks: tasks}, nil
+	return parts, nil
 }
 
 func (c Config) dataDirTasks(ctx context.Context, core *server.Core) []server.Task {

@@ -27,7 +27,7 @@ type PluginConfig struct {
 	Decorators   admission.Decorators
 	Initializers admission.PluginInitializers
 	Webhooks     Webhooks
-	// Foreign is for reading.
+	// Features must not change Foreign.
 	Foreign ForeignKinds
 }
 
@@ -47,7 +47,7 @@ type Plugins struct {
 // applyAdmission lists all admission steps in the order in which they run. The chain runs twice: once for the steps that
 // mutate, and then for those that validate. Flags select only the named plugins, whose order is in pkg/admission.
 // CRDs and custom resources have a server of their own, and internal/apiserver/customresources puts its checks around this chain.
-// For a generated kind with a CRD schema, internal/apiserver/endpoints/documents wraps it too, but admits whatever it admits.
+// For a generated kind with a CRD schema, internal/apiserver/endpoints/documents wraps it too, but rejects nothing more.
 func (c *Config) applyAdmission() error {
 	plugins, quota, err := c.newPlugins()
 	if err != nil {
@@ -72,7 +72,7 @@ func (c *Config) applyAdmission() error {
 	steps = append(steps, quota.Step())
 	steps = slices.DeleteFunc(steps, func(step admission.Interface) bool { return step == nil })
 
-	// This wrapper admits whatever the steps admit.
+	// This wrapper only counts the running calls.
 	c.Generic.AdmissionControl = c.handlers.trackAdmission(admission.NewChainHandler(steps...))
 	return nil
 }

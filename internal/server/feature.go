@@ -179,7 +179,7 @@ func setOnce[Part any](single **Part, part *Part) error {
 	return nil
 }
 
-// foreign returns the zero value for a server without foreign kinds.
+// foreign returns the zero value, which changes nothing, unless the server is a test server with kube-apiserver's kinds.
 func (s *singles) foreign() ForeignKinds { return ptr.Deref(s.foreignKinds, ForeignKinds{}) }
 
 func (s *singles) tokens() BootstrapTokens { return ptr.Deref(s.bootstrapTokens, BootstrapTokens{}) }
