@@ -134,7 +134,7 @@ func TestFailedStartClosesDependencies(t *testing.T) {
 	for want, args := range map[string][]string{
 		"opening dependencies: the journal is broken":          {"--journal=broken"},
 		"*rest.Config is built in":                             {"--journal=config"},
-		`"Slow": missing dependency *envtest.journal`:          {"--journal=withheld"},
+		`"Slow": missing dependency *envtest.journal`:          {"--journal=withheld", "--controllers=-slow,*"},
 		"controller slow: missing dependency *envtest.journal": {"--journal=withheld", "--disable-admission-plugins=Slow"},
 	} {
 		j := newJournal()
