@@ -172,9 +172,6 @@ func (m aggregatedMode) connect(ctx context.Context) error {
 func (m aggregatedMode) configure(context.Context) error {
 	config := m.Generic
 	openapi.ClaimOnlyOwnKinds(config, m.Served)
-	// Return 503 while etcd is unreachable. A hanging request would stall the cluster's controllers that list every resource,
-	// such as the namespace controller.
-	m.failFast = true
 
 	if !m.Settings.SecureServing.DisableHTTP2Serving {
 		m.Serving.GoAway = &goaway.Config{Chance: config.GoawayChance}

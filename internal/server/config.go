@@ -70,8 +70,6 @@ type mode interface {
 
 // requestPath holds the state that filters, storage and routes share.
 type requestPath struct {
-	// failFast makes the server respond with 503 instead of waiting while etcd is unreachable.
-	failFast bool
 	// rules serves SelfSubjectRulesReviews.
 	rules    authorizer.RuleResolver
 	watches  endpoints.WatchRoutes

@@ -23,7 +23,9 @@ func (c *Config) decorateStorage(d generic.StorageDecorator, hasWatchCache bool)
 	d = storage.WithShardSelectorErrors(d)
 	d = patch.WithCostLimit(d)
 	d = c.features.decorate(func(p Parts) Decorator { return p.NearEtcd }, d)
-	if c.failFast {
+	// Respond with 503 while etcd is unreachable. In aggregated mode, a hanging request would stall the cluster's controllers
+	// that list every resource, such as the namespace controller.
+	if c.Settings.Aggregated != nil || !c.Settings.Embedded() {
 		d = storage.WithFailFast(d, c.Backend.HealthChecks())
 	}
 	if hasWatchCache {

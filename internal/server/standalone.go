@@ -123,7 +123,6 @@ func (m standaloneMode) configure(ctx context.Context) error {
 		return nil
 	}})
 
-	m.failFast = !m.Settings.Embedded()
 	m.applyFlowControl()
 	if err := m.applyAuthentication(ctx); err != nil {
 		return fmt.Errorf("configuring authentication: %w", err)
