@@ -31,7 +31,7 @@ func (permissionCheck) Handles(admission.Operation) bool { return true }
 
 // Validate implements admission.ValidationInterface.
 func (c permissionCheck) Validate(ctx context.Context, a admission.Attributes, _ admission.ObjectInterfaces) error {
-	if a.GetResource().GroupResource() != c.sources.resource.GroupResource() || !c.namespaces.has(a.GetNamespace()) {
+	if !c.isAuthorsRequest(ctx, a) || !c.namespaces.has(a.GetNamespace()) {
 		return nil
 	}
 	required, err := c.requiredPermissions(ctx, a)

@@ -12,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/kubernetes/scheme"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/cache"
@@ -30,6 +29,7 @@ const (
 type controller struct {
 	*Projector
 	queue    *queue
+	watched  watched
 	events   eventrecord.EventRecorder
 	problems problemCounts
 	// confirmedCopies maps each source DaemonSet to the UID of its native copy, once this leader has verified the ownership. Only
@@ -41,6 +41,8 @@ type controller struct {
 	// unstoredRecords maps each source whose record could not be stored to a recordUpdate. Without it, the next sync would take
 	// this leader's write for a direct change and write the copy again, which mutating admission can turn into a restart.
 	unstoredRecords sync.Map
+	// lastSyncs maps each source to its versions, if its last sync left it and its copy up to date.
+	lastSyncs sync.Map
 }
 
 // recordUpdate is a record that should have replaced the stored one.
@@ -53,6 +55,9 @@ func (c *controller) latestRecord(name cache.ObjectName, stored record) record {
 	// What an authorized change records says nothing about the copy.
 	update.stored.Annotations, update.next.Annotations = stored.Annotations, stored.Annotations
 	update.stored.Mutated, update.next.Mutated = stored.Mutated, stored.Mutated
+	if update.stored.Pending == "" {
+		update.stored.Pending, update.next.Pending = stored.Pending, stored.Pending
+	}
 	if found && update.stored == stored {
 		return update.next
 	}
@@ -84,12 +89,7 @@ func (p *Projector) Run(ctx context.Context) {
 		events:    broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: Name}),
 	}
 	defer c.problems.reset()
-	sources := c.queue.watch(p.sources.metadata, p.sources.resource, metav1.NamespaceAll, c.sourceChanged)
-	for _, namespace := range p.namespaces.toWatch() {
-		c.queue.watch(p.hostMetadata, appsv1.SchemeGroupVersion.WithResource(daemonSets), namespace, func(native metav1.Object) {
-			c.nativeChanged(native, sources)
-		})
-	}
+	c.watchObjects()
 	c.queue.run(ctx, func(ctx context.Context, name cache.ObjectName) error {
 		err := c.sync(ctx, name)
 		if err == nil {
@@ -116,19 +116,17 @@ func (c *controller) sourceChanged(source metav1.Object) {
 	}
 	// The report of a failure must not end the backoff. Its event can arrive before the response that has its version.
 	time.AfterFunc(failingSourceDelay, func() {
-		last, _ := c.lastFailure(name)
-		if order, err := resourceversion.CompareResourceVersion(version, last.version); err != nil || order > 0 {
+		if last, _ := c.lastFailure(name); isNewer(version, last.version) {
 			c.queue.Add(name)
 		}
 	})
 }
 
-func (c *controller) nativeChanged(native metav1.Object, sources cache.Store) {
+func (c *controller) nativeChanged(native metav1.Object) {
 	name := cache.MetaObjectToName(native)
-	_, hasSource, _ := sources.GetByKey(name.String()) // an informer's store returns no error
 	_, failing := c.lastFailure(name)
 	switch {
-	case !hasSource && native.GetLabels()[sourceUIDLabel] == "" && !c.problems.has(name):
+	case c.watched.source(name) == nil && native.GetLabels()[sourceUIDLabel] == "" && !c.problems.has(name):
 		// It is an ordinary DaemonSet. A source that is not cached yet has an event of its own.
 	case failing:
 		c.queue.AddAfter(name, failingCopyDelay)

@@ -4,10 +4,13 @@
 package projection
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"sync/atomic"
 	"testing"
 
@@ -16,7 +19,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/client-go/tools/cache"
@@ -25,27 +30,58 @@ import (
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 )
 
-// serveSource returns a client of a server that has one source, and refuses writes while conflict is true.
-func serveSource(t *testing.T, source *appsv1.DaemonSet, conflict *atomic.Bool) *sourceClient {
+// storedSource is the storage and the API of one source. It refuses writes while conflict is true.
+type storedSource struct {
+	storage.Interface
+	source   atomic.Pointer[appsv1.DaemonSet]
+	conflict atomic.Bool
+	reads    atomic.Int32
+	writes   atomic.Int32
+}
+
+func (s *storedSource) Get(_ context.Context, _ string, _ storage.GetOptions, out runtime.Object) error {
+	s.reads.Add(1)
+	s.source.Load().DeepCopyInto(out.(*appsv1.DaemonSet))
+	return nil
+}
+
+func (s *storedSource) RoundTrip(r *http.Request) (*http.Response, error) {
+	response := httptest.NewRecorder()
+	body, err := io.ReadAll(r.Body)
+	var written appsv1.DaemonSet
+	if err != nil || runtime.DecodeInto(scheme.Codecs.UniversalDeserializer(), body, &written) != nil || s.conflict.Load() {
+		response.WriteHeader(http.StatusConflict)
+		return response.Result(), nil
+	}
+	s.writes.Add(1)
+	s.store(&written)
+	response.Header().Set("Content-Type", runtime.ContentTypeJSON)
+	err = json.NewEncoder(response).Encode(&written)
+	return response.Result(), err
+}
+
+// store gives the source the next resource version.
+func (s *storedSource) store(source *appsv1.DaemonSet) {
+	source.ResourceVersion = nextVersion(s.source.Load())
+	s.source.Store(source)
+}
+
+func nextVersion(last *appsv1.DaemonSet) string {
+	var version int
+	if last != nil {
+		version, _ = strconv.Atoi(last.ResourceVersion)
+	}
+	return strconv.Itoa(version + 1)
+}
+
+func serveSource(t *testing.T, source *appsv1.DaemonSet) (*sourceClient, *storedSource) {
 	t.Helper()
-	var stored atomic.Pointer[appsv1.DaemonSet]
-	stored.Store(source)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Type", runtime.ContentTypeJSON)
-		if r.Method == http.MethodPut {
-			var written appsv1.DaemonSet
-			if json.NewDecoder(r.Body).Decode(&written) != nil || conflict.Load() {
-				w.WriteHeader(http.StatusConflict)
-				return
-			}
-			stored.Store(&written)
-		}
-		_ = json.NewEncoder(w).Encode(stored.Load())
-	}))
-	t.Cleanup(server.Close)
-	client, err := newSourceClient(&rest.Config{Host: server.URL, QPS: -1}, appsv1.SchemeGroupVersion)
+	stored := &storedSource{}
+	stored.store(source)
+	client, err := newSourceClient(&rest.Config{Transport: stored, QPS: -1}, appsv1.SchemeGroupVersion)
 	require.NoError(t, err)
-	return client
+	client.store = stored
+	return client, stored
 }
 
 func TestUnrecordedCopyIsRecreated(t *testing.T) {
@@ -57,17 +93,17 @@ func TestUnrecordedCopyIsRecreated(t *testing.T) {
 		action.(clienttesting.CreateAction).GetObject().(*appsv1.DaemonSet).UID = types.UID(fmt.Sprint("copy-", created))
 		return false, nil, nil
 	})
-	var conflict atomic.Bool
-	c := &controller{Projector: &Projector{key: testKey, host: host, sources: serveSource(t, source, &conflict)}, events: &eventrecord.FakeRecorder{}}
+	sources, stored := serveSource(t, source)
+	c := &controller{Projector: &Projector{key: testKey, host: host, sources: sources}, events: &eventrecord.FakeRecorder{}}
 	ctx, name, copies := t.Context(), cache.MetaObjectToName(source), host.AppsV1().DaemonSets(source.Namespace)
 	require.NoError(t, c.sync(ctx, name))
 
 	require.NoError(t, copies.Delete(ctx, name.Name, metav1.DeleteOptions{}))
-	conflict.Store(true)
+	stored.conflict.Store(true)
 	if c.sync(ctx, name) == nil {
 		t.Fatal("the sync succeeded although it could not store the record")
 	}
-	conflict.Store(false)
+	stored.conflict.Store(false)
 
 	// The sync that reports the terminating copy succeeds, but stores no record.
 	second, err := copies.Get(ctx, name.Name, metav1.GetOptions{})

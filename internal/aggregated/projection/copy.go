@@ -20,6 +20,7 @@ func desiredCopy(source, native *appsv1.DaemonSet, r record, sourceName, revisio
 	}
 	// Clear the owner references, or the garbage collector would delete an adopted DaemonSet along with its former owner.
 	desired.OwnerReferences = nil
+	desired.ManagedFields = nil // the host keeps its own, which are as long as the spec
 	copyMetadata(desired, source, r)
 	desired.Labels[sourceUIDLabel] = string(source.UID)
 	desired.Annotations[sourceAnnotation] = sourceName

@@ -51,7 +51,6 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 	if err != nil {
 		return server.Parts{}, err
 	}
-	watcher := &storageWatcher{resource: p.sources.resource.GroupResource()}
 	var plugins authoradmission.Plugins
 	parts := server.Parts{
 		BeforeHandler: []server.Filter{func(next http.Handler, config *genericapiserver.Config) http.Handler {
@@ -63,12 +62,14 @@ func (c Config) newParts(ctx context.Context, core *server.Core) (server.Parts, 
 			author, err := c.newAuthorAdmission(core, named, plugins)
 			return newClusterAdmission(p, author), err
 		},
-		NearRegistry: func(d generic.StorageDecorator) generic.StorageDecorator { return p.withSigning(watcher.decorate(d)) },
+		NearRegistry: func(d generic.StorageDecorator) generic.StorageDecorator {
+			return p.withSigning(p.sources.attachStorage(d))
+		},
 		ExtendEndpoints: func(_ string, endpoints map[string]rest.Storage, _ *genericapiserver.Config) error {
 			sourcetable.Extend(endpoints, core.Settings.Clock)
 			return nil
 		},
-		Tasks: []server.Task{func(ctx context.Context) { p.monitor(ctx, watcher) }},
+		Tasks: []server.Task{p.monitor},
 	}
 	// The key and the Lease need permissions that a server has only for its namespaces.
 	if len(c.Namespaces) > 0 {

@@ -16,11 +16,11 @@ import (
 )
 
 // finalize propagates the deletion of a source DaemonSet to its native copy, and then removes the source's finalizer.
-func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet) error {
+func (c *controller) finalize(ctx context.Context, source *appsv1.DaemonSet, last versions) error {
 	if !slices.Contains(source.Finalizers, finalizer) {
 		return nil
 	}
-	done, err := c.deleteCopy(ctx, source)
+	done, err := c.deleteCopy(ctx, source, last)
 	if done || c.isDeletedWithNamespace(ctx, source, err) {
 		return c.sources.release(ctx, source)
 	}
@@ -92,12 +92,12 @@ func (p *Projector) executeDeletion(ctx context.Context, planned deletionPlan) e
 }
 
 // deleteCopy deletes or detaches the native copy. It returns true once there is no copy left to wait for.
-func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet) (done bool, err error) {
+func (c *controller) deleteCopy(ctx context.Context, source *appsv1.DaemonSet, last versions) (done bool, err error) {
 	r, valid := c.key.verify(source)
 	if !valid || !r.mayHaveCopy() {
 		return true, nil
 	}
-	native, err := c.getNative(ctx, source.Namespace, source.Name)
+	native, err := c.copyReader(source, r, last)(ctx, source.Namespace, source.Name)
 	if apierrors.IsForbidden(err) && r.Deletion == metav1.DeletePropagationOrphan {
 		return true, nil // without a RoleBinding, this is the only way to delete the source
 	}

@@ -15,15 +15,26 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/utils/lru"
 )
 
 const (
 	keyField = "key"
 	keySize  = 32
+	// cachedRevisions is enough for the sources of the requests in flight.
+	cachedRevisions = 1024
 )
 
 // signingKey is the HMAC key that all replicas share. It is stored in the host cluster, independent of Pinnace's etcd.
-type signingKey []byte
+type signingKey struct {
+	secret []byte
+	// revisions maps the hash of a source's content to its revision, which one request needs about 20 times.
+	revisions *lru.Cache
+}
+
+func newSigningKey(secret []byte) signingKey {
+	return signingKey{secret: secret, revisions: lru.New(cachedRevisions)}
+}
 
 func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace string) (signingKey, error) {
 	secrets := client.Secrets(namespace)
@@ -40,16 +51,16 @@ func loadKey(ctx context.Context, client corev1client.SecretsGetter, namespace s
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("loading the signing key from Secret %s/%s: %w", namespace, Name, err)
+		return signingKey{}, fmt.Errorf("loading the signing key from Secret %s/%s: %w", namespace, Name, err)
 	}
 	if size := len(secret.Data[keyField]); size < keySize {
-		return nil, fmt.Errorf("data.%s of Secret %s/%s has %d bytes, but needs at least %d", keyField, namespace, Name, size, keySize)
+		return signingKey{}, fmt.Errorf("data.%s of Secret %s/%s has %d bytes, but needs at least %d", keyField, namespace, Name, size, keySize)
 	}
-	return secret.Data[keyField], nil
+	return newSigningKey(secret.Data[keyField]), nil
 }
 
 func (k signingKey) mac(parts ...string) string {
-	hash := hmac.New(sha256.New, k)
+	hash := hmac.New(sha256.New, k.secret)
 	for _, part := range parts {
 		fmt.Fprintf(hash, "%d:%s", len(part), part)
 	}

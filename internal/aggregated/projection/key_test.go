@@ -39,8 +39,8 @@ func (s *racedSecrets) Apply(context.Context, *applycorev1.SecretApplyConfigurat
 }
 
 func TestLoadKey(t *testing.T) {
-	if key, err := loadKey(t.Context(), &racedSecrets{key: testKey}, "ns"); err != nil || !bytes.Equal(key, testKey) {
-		t.Errorf("when another replica creates the Secret first: got %q, %v; want the other replica's key", key, err)
+	if key, err := loadKey(t.Context(), &racedSecrets{key: testKey.secret}, "ns"); err != nil || !bytes.Equal(key.secret, testKey.secret) {
+		t.Errorf("when another replica creates the Secret first: got %q, %v; want the other replica's key", key.secret, err)
 	}
 	if _, err := loadKey(t.Context(), &racedSecrets{created: true}, "ns"); err == nil || !strings.Contains(err.Error(), "has 0 bytes") {
 		t.Errorf("with an empty Secret: got %v, want an error about the key size", err)

@@ -35,8 +35,8 @@ func isUnreconciled(source *appsv1.DaemonSet) bool {
 
 // monitor runs on every replica until ctx is done, and looks after the sources that the controller does not. Those are the sources
 // outside the enabled namespaces, and the overdue ones: the controller cannot report that it has no leader, or that its workers are
-// all waiting. Run it only after the storage of the sources has been opened through the watcher.
-func (p *Projector) monitor(ctx context.Context, watcher *storageWatcher) {
+// all waiting. Run it only after the storage of the sources has been opened.
+func (p *Projector) monitor(ctx context.Context) {
 	defer utilnet.CloseIdleConnectionsFor(p.sources.transport) // unused connections delay shutdown
 	q := newQueue("")
 	var wg sync.WaitGroup
@@ -44,7 +44,7 @@ func (p *Projector) monitor(ctx context.Context, watcher *storageWatcher) {
 	wg.Go(func() {
 		timers := overdueTimers{}
 		defer timers.stop()
-		watcher.run(ctx, func(event watch.EventType, source *appsv1.DaemonSet) {
+		p.sources.follow(ctx, func(event watch.EventType, source *appsv1.DaemonSet) {
 			if p.namespaces.has(source.Namespace) {
 				timers.observe(event, source, q.Add)
 			} else if delay, needed := unprojectedDelay(source); needed && event != watch.Deleted {

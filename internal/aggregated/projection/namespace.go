@@ -47,6 +47,12 @@ func (p *Projector) getNamespace(ctx context.Context, name string) (*corev1.Name
 	return namespace, nil
 }
 
+// seemsActive reports whether the cache has a namespace that is not being deleted.
+func (p *Projector) seemsActive(name string) bool {
+	namespace, err := p.cachedNamespaces.Get(name)
+	return err == nil && namespace.DeletionTimestamp == nil
+}
+
 // namespaceID identifies a namespace among those that have had its name. A nil namespace gets an ID that no other has.
 func (k signingKey) namespaceID(namespace *corev1.Namespace) string {
 	uid := "none"

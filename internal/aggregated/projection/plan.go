@@ -26,8 +26,8 @@ type plan struct {
 }
 
 // planCopy reads from the host, and writes nothing. mayRecreate is true if a missing copy was deleted under Pinnace's watch.
-func (p *Projector) planCopy(ctx context.Context, source *appsv1.DaemonSet, r record, mayRecreate bool) (plan, error) {
-	native, nativeErr := p.getNative(ctx, source.Namespace, source.Name)
+func (p *Projector) planCopy(ctx context.Context, source *appsv1.DaemonSet, r record, mayRecreate bool, read nativeReader) (plan, error) {
+	native, nativeErr := read(ctx, source.Namespace, source.Name)
 	// Pinnace loses its RoleBinding along with a namespace, so Forbidden can mean that there is no copy.
 	if nativeErr != nil && !apierrors.IsForbidden(nativeErr) {
 		return plan{}, nativeErr

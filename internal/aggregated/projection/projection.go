@@ -28,7 +28,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/responsewriter"
 	genericapiserver "k8s.io/apiserver/pkg/server"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/metadata"
+	corev1listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
@@ -66,11 +66,11 @@ const (
 
 // Projector maintains a native copy of each source DaemonSet.
 type Projector struct {
-	namespaces   namespaceList
-	key          signingKey
-	sources      *sourceClient
-	host         kubernetes.Interface
-	hostMetadata metadata.Interface
+	namespaces       namespaceList
+	key              signingKey
+	sources          *sourceClient
+	host             kubernetes.Interface
+	cachedNamespaces corev1listers.NamespaceLister
 	// requestHost has no rate limit, which would use up a request's deadline. It passes the host's warnings to that request.
 	requestHost kubernetes.Interface
 	// dryRun is set in the Projector of a clusterAdmission.
@@ -81,6 +81,7 @@ type Projector struct {
 
 func newProjector(c Config, core *server.Core, served schema.GroupVersion) (_ *Projector, err error) {
 	p := &Projector{namespaces: c.Namespaces, keepRecommendedLabels: c.RecommendedLabels}
+	p.cachedNamespaces = core.Informers.Core().V1().Namespaces().Lister()
 	p.authorizer = authorizer.AuthorizerFunc(func(ctx context.Context, a authorizer.Attributes) (authorizer.Decision, string, error) {
 		return core.Generic.Authorization.Authorizer.Authorize(ctx, a)
 	})
@@ -89,11 +90,10 @@ func newProjector(c Config, core *server.Core, served schema.GroupVersion) (_ *P
 	}
 	host := rest.AddUserAgent(rest.CopyConfig(core.HostConfig), Name)
 	host.ContentType = runtime.ContentTypeJSON // strict field validation does not apply to protobuf
+	host.AcceptContentTypes = runtime.ContentTypeProtobuf + "," + runtime.ContentTypeJSON
+	host.DisableCompression = true // the host would compress each event of a watch
 	host.QPS, host.Burst = hostQPS, hostBurst
 	if p.host, err = kubernetes.NewForConfig(host); err != nil {
-		return nil, err
-	}
-	if p.hostMetadata, err = metadata.NewForConfig(host); err != nil {
 		return nil, err
 	}
 	host.QPS = -1 // the requests in flight bound the rate

@@ -10,10 +10,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/metadata"
-	"k8s.io/client-go/metadata/metadatainformer"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
@@ -27,8 +23,7 @@ const (
 	resyncPeriod = 30 * time.Minute
 )
 
-// queue is a work queue and the informers that feed it. The informers only trigger syncs. Each sync reads the live objects,
-// because a stale cached DaemonSet would look like one that was restored from a backup.
+// queue is a work queue and the informers that feed it.
 type queue struct {
 	workqueue.TypedRateLimitingInterface[cache.ObjectName]
 	informers []cache.SharedIndexInformer
@@ -40,37 +35,6 @@ func newQueue(name string) *queue {
 	return &queue{TypedRateLimitingInterface: workqueue.NewTypedRateLimitingQueueWithConfig(
 		workqueue.NewTypedItemExponentialFailureRateLimiter[cache.ObjectName](minRetryDelay, maxRetryDelay),
 		workqueue.TypedRateLimitingQueueConfig[cache.ObjectName]{DelayingQueue: delaying})}
-}
-
-// watch adds an informer that calls onChange for each added, updated or deleted object, and returns its cache.
-func (q *queue) watch(client metadata.Interface, resource schema.GroupVersionResource, namespace string, onChange func(metav1.Object)) cache.Store {
-	informer := metadatainformer.NewFilteredMetadataInformer(client, resource, namespace, resyncPeriod, nil, nil).Informer()
-	handle := func(obj any) {
-		if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
-			obj = tombstone.Obj
-		}
-		if object, ok := obj.(metav1.Object); ok {
-			onChange(object)
-		}
-	}
-	// Ignore the errors. These two calls can fail only after the informer has started, and it has not started yet.
-	_ = informer.SetTransform(trimMetadata)
-	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc: handle, UpdateFunc: func(_, obj any) { handle(obj) }, DeleteFunc: handle,
-	})
-	q.informers = append(q.informers, informer)
-	return informer.GetStore()
-}
-
-func trimMetadata(obj any) (any, error) {
-	if object, ok := obj.(*metav1.PartialObjectMetadata); ok {
-		uid := object.Labels[sourceUIDLabel]
-		object.Labels, object.Annotations, object.ManagedFields = nil, nil, nil
-		if uid != "" {
-			object.Labels = map[string]string{sourceUIDLabel: uid}
-		}
-	}
-	return obj, nil
 }
 
 // run processes the queue until ctx is done. It does not wait for the informers to sync. An informer cannot sync in a namespace

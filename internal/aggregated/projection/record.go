@@ -5,6 +5,7 @@ package projection
 
 import (
 	"crypto/hmac"
+	"crypto/sha256"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -68,8 +69,13 @@ func (r *record) setDeletion(policy metav1.DeletionPropagation) {
 	}
 }
 
-// mayHaveCopy is false until the controller is about to write the first copy.
+// mayHaveCopy is false until the first copy may be written.
 func (r record) mayHaveCopy() bool { return r.Applied != "" || r.Pending != "" }
+
+// awaitsFirstCopy reports whether the first copy may be created with a revision, and is not known to exist.
+func (r record) awaitsFirstCopy(revision string) bool {
+	return r.Pending != "" && r.Pending == revision && r.Applied == "" && r.CopyUID == ""
+}
 
 // owns reports whether the native DaemonSet was last written as a copy of the source DaemonSet. r must be the source's record.
 func (r record) owns(source, native *appsv1.DaemonSet) bool {
@@ -126,12 +132,32 @@ func (k signingKey) copyRevision(source *appsv1.DaemonSet, r record) (string, er
 
 // revision returns a keyed hash of the source's spec, labels, change cause and owners. It cannot be predicted without the key.
 func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
-	// Round-trip the spec through protobuf, as storage does, to remove differences such as nil versus empty. Then hash the JSON,
-	// which unlike protobuf stays the same when Kubernetes adds an optional field.
-	stored, err := source.Spec.Marshal()
+	content, err := (&appsv1.DaemonSet{
+		Namespace: source.Namespace, Name: source.Name, UID: source.UID, Generation: source.Generation,
+		Labels: source.Labels, Annotations: map[string]string{changeCauseAnnotation: source.Annotations[changeCauseAnnotation]},
+		OwnerReferences: source.OwnerReferences, Spec: source.Spec,
+	}).Marshal()
 	if err != nil {
 		return "", err
 	}
+	id := sha256.Sum256(content)
+	if revision, found := k.revisions.Get(id); found {
+		return revision.(string), nil
+	}
+	// Round-trip the content through protobuf, as storage does, to remove differences such as nil versus empty.
+	var stored appsv1.DaemonSet
+	if err := stored.Unmarshal(content); err != nil {
+		return "", err
+	}
+	revision, err := k.storedRevision(&stored)
+	if err == nil {
+		k.revisions.Add(id, revision)
+	}
+	return revision, err
+}
+
+// storedRevision hashes JSON, which unlike protobuf stays the same when Kubernetes adds an optional field.
+func (k signingKey) storedRevision(source *appsv1.DaemonSet) (string, error) {
 	content := struct {
 		Labels      map[string]string    `json:"labels,omitempty"`
 		ChangeCause string               `json:"changeCause"`
@@ -140,10 +166,7 @@ func (k signingKey) revision(source *appsv1.DaemonSet) (string, error) {
 		// to a deleted owner and be garbage collected. Because the owners differ, its revision does not match that of the native
 		// copy, so the controller does not delete the copy.
 		Owners []metav1.OwnerReference `json:"owners,omitempty"`
-	}{Labels: source.Labels, Owners: source.OwnerReferences, ChangeCause: source.Annotations[changeCauseAnnotation]}
-	if err := content.Spec.Unmarshal(stored); err != nil {
-		return "", err
-	}
+	}{Labels: source.Labels, Owners: source.OwnerReferences, ChangeCause: source.Annotations[changeCauseAnnotation], Spec: source.Spec}
 	encoded, err := hashedJSON(content)
 	if err != nil {
 		return "", err

@@ -18,7 +18,7 @@ import (
 	"github.com/pinnace-io/pinnace/pkg/apis/apps"
 )
 
-var testKey = signingKey(strings.Repeat("k", keySize))
+var testKey = newSigningKey([]byte(strings.Repeat("k", keySize)))
 
 func signedSource(t *testing.T, r record) *appsv1.DaemonSet {
 	t.Helper()
@@ -113,7 +113,7 @@ func TestSignatureCoverage(t *testing.T) {
 	}
 
 	source := signedSource(t, record{})
-	if _, valid := signingKey("other").verify(source); valid {
+	if _, valid := newSigningKey([]byte("other")).verify(source); valid {
 		t.Error("the record is valid under another key")
 	}
 	source.Annotations[recordAnnotation] = strings.Replace(source.Annotations[recordAnnotation], "{}", `{"adopting":true}`, 1)

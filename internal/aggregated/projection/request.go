@@ -22,6 +22,8 @@ type requestState struct {
 	mutation atomic.Pointer[mutation]
 	// decisions maps each decisionKey to its denial, or to nil.
 	decisions sync.Map
+	// accepted has the revisions that the host has accepted for the copy in a dry run.
+	accepted sync.Map
 	// adopted maps the name of a source to the native DaemonSet, or nil, whose adoption admission has checked.
 	adopted sync.Map
 	// awaited has the names of the sources whose deletion or adoption the response waits for, once that is stored.

@@ -116,7 +116,7 @@ func TestClaims(t *testing.T) {
 		r.Deletion = metav1.DeletePropagationBackground
 		require.NoError(t, testKey.sign(source, r))
 		c, events := controllerWith(t, native)
-		_, err := c.deleteCopy(t.Context(), source)
+		_, err := c.deleteCopy(t.Context(), source, versions{})
 		require.NoError(t, err)
 		left, err := c.getNative(t.Context(), native.Namespace, native.Name)
 		require.NoError(t, err)

@@ -4,9 +4,9 @@
 package projection
 
 import (
-	"cmp"
 	"context"
 	"net/http"
+	"path"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
@@ -15,13 +15,21 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/apiserver/pkg/registry/generic"
+	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
+// sourceClient reads sources from their storage, and writes them through the API, so that writes are admitted and audited.
 type sourceClient struct {
-	resource  schema.GroupVersionResource
+	resource schema.GroupVersionResource
+	// store and prefix are set when the server opens the resource's storage.
+	store     storage.Interface
+	prefix    string
 	client    rest.Interface
 	metadata  metadata.Interface
 	transport http.RoundTripper
@@ -33,7 +41,7 @@ func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClie
 	metav1.AddToGroupVersion(scheme, gv)
 	config := rest.AddUserAgent(rest.CopyConfig(loopback), Name)
 	config.APIPath, config.GroupVersion = "/apis", &gv
-	config.ContentType = cmp.Or(config.ContentType, runtime.ContentTypeJSON) // a feature gate can make CBOR the default
+	config.ContentType = runtime.ContentTypeProtobuf
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
 	client, err := rest.RESTClientFor(config)
 	if err != nil {
@@ -50,6 +58,16 @@ func newSourceClient(loopback *rest.Config, gv schema.GroupVersion) (*sourceClie
 	return &sourceClient{resource: gv.WithResource(daemonSets), client: client, metadata: metadataClient, transport: transport}, nil
 }
 
+// attachStorage lets the client read the storage that the decorator opens for the sources.
+func (c *sourceClient) attachStorage(decorate generic.StorageDecorator) generic.StorageDecorator {
+	return storageargs.Wrap(decorate, func(args storageargs.Args, s storage.Interface) storage.Interface {
+		if args.Config.GroupResource == c.resource.GroupResource() {
+			c.store, c.prefix = s, args.ResourcePrefix
+		}
+		return s
+	})
+}
+
 func (c *sourceClient) qualifiedName(name string) string {
 	return c.resource.GroupResource().String() + "/" + name
 }
@@ -57,8 +75,8 @@ func (c *sourceClient) qualifiedName(name string) string {
 // get returns a source DaemonSet, or nil if it does not exist.
 func (c *sourceClient) get(ctx context.Context, name cache.ObjectName) (*appsv1.DaemonSet, error) {
 	source := &appsv1.DaemonSet{}
-	err := c.client.Get().Namespace(name.Namespace).Resource(daemonSets).Name(name.Name).Do(ctx).Into(source)
-	if apierrors.IsNotFound(err) {
+	err := c.store.Get(ctx, path.Join(c.prefix, name.Namespace, name.Name), storage.GetOptions{}, source)
+	if storage.IsNotFound(err) {
 		return nil, nil
 	}
 	return source, err
@@ -70,9 +88,11 @@ func (c *sourceClient) update(ctx context.Context, source, desired *appsv1.Daemo
 	if apiequality.Semantic.DeepEqual(source, desired) {
 		return nil
 	}
+	body := *desired
+	body.ManagedFields = nil // a subresource ignores them
 	var stored appsv1.DaemonSet
 	err := c.client.Put().Namespace(source.Namespace).Resource(daemonSets).Name(source.Name).SubResource("status").
-		Param("fieldManager", Name).Body(desired).Do(ctx).Into(&stored)
+		Param("fieldManager", Name).Body(&body).Do(ctx).Into(&stored)
 	if err == nil {
 		*source = stored
 	}

@@ -168,7 +168,22 @@ func (s signingStorage) updateRecord(ctx context.Context, source, old *appsv1.Da
 	if err := s.checkAnnotationsSize(source); err != nil && !deleting {
 		return err
 	}
+	// This saves the controller a write. An earlier pending revision stays, because it may be on its way to the copy.
+	if r.Pending == "" && (changed || adopting) && !deleting {
+		if r.Pending, err = s.acceptedRevision(ctx, source, r); err != nil {
+			return err
+		}
+	}
 	return s.key.sign(source, r)
+}
+
+// acceptedRevision returns the revision for a source's copy if that is new and has passed the request's dry run, and otherwise "".
+func (s signingStorage) acceptedRevision(ctx context.Context, source *appsv1.DaemonSet, r record) (string, error) {
+	revision, err := s.key.copyRevision(source, r)
+	if _, accepted := requestStateFrom(ctx).accepted.Load(revision); !accepted || revision == r.Applied {
+		return "", err
+	}
+	return revision, err
 }
 
 // adoptionRecord returns a record that allows the existing native DaemonSet to be overwritten. The record applies only to that

@@ -11,7 +11,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
@@ -21,6 +20,14 @@ import (
 const conflictPeriod = 8 * time.Second
 
 func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
+	stored, _ := c.lastSyncs.Load(name)
+	last, _ := stored.(versions)
+	if !c.watched.hasNews(name, last) {
+		return nil
+	}
+	// If an informer removes this placeholder during the sync, the next one is not skipped.
+	c.lastSyncs.Store(name, versions{})
+	defer c.lastSyncs.CompareAndDelete(name, versions{})
 	source, err := c.sources.get(ctx, name)
 	switch {
 	case err != nil:
@@ -30,7 +37,7 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 		return c.reportMissingSource(ctx, name)
 	case source.DeletionTimestamp != nil:
 		c.forgetCopy(name)
-		return c.finalize(ctx, source)
+		return c.finalize(ctx, source, last)
 	}
 
 	r, valid := c.key.verify(source)
@@ -40,7 +47,7 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 	}
 	r = c.latestRecord(name, r)
 	confirmed, _ := c.confirmedCopies.Load(name)
-	planned, err := c.planCopy(ctx, source, r, confirmed == r.CopyUID)
+	planned, err := c.planCopy(ctx, source, r, confirmed == r.CopyUID, c.copyReader(source, r, last))
 	if err != nil {
 		return c.reportFailure(ctx, source, source.DeepCopy(), err)
 	}
@@ -61,7 +68,7 @@ func (c *controller) sync(ctx context.Context, name cache.ObjectName) error {
 func (c *controller) project(ctx context.Context, source *appsv1.DaemonSet, planned plan) error {
 	native, r, revision, template := planned.native, planned.record, planned.revision, planned.template
 	if planned.next != nil {
-		// Record a new revision as pending before writing the native copy. This is not needed when only reverting a manual edit.
+		// A new revision must be recorded as pending before it reaches the copy. Usually, the request has done that.
 		if !planned.applied {
 			if planned.owned {
 				r.Applied = native.Annotations[revisionAnnotation]
@@ -109,6 +116,7 @@ func (c *controller) project(ctx context.Context, source *appsv1.DaemonSet, plan
 		return err
 	}
 	c.unstoredRecords.Delete(name)
+	c.lastSyncs.CompareAndSwap(name, versions{}, versions{source: source.ResourceVersion, native: native.ResourceVersion})
 	return nil
 }
 
@@ -118,33 +126,6 @@ func (c *controller) storeRecord(ctx context.Context, source *appsv1.DaemonSet, 
 		return err
 	}
 	return c.sources.update(ctx, source, desired)
-}
-
-const roleBindingAdvice = `Pinnace needs its RoleBinding "pinnace:daemonsets" in this namespace, and loses it if the namespace is deleted. ` +
-	`To create it again, run "helm upgrade" with the release's values, or apply Pinnace's manifests`
-
-// getNative returns a native DaemonSet, or nil if it does not exist.
-func (p *Projector) getNative(ctx context.Context, namespace, name string) (*appsv1.DaemonSet, error) {
-	native, err := p.host.AppsV1().DaemonSets(namespace).Get(ctx, name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if refusal, found := errors.AsType[*apierrors.StatusError](err); found && apierrors.IsForbidden(err) {
-		refusal.ErrStatus.Message += ". " + roleBindingAdvice
-	}
-	if err != nil {
-		return nil, err
-	}
-	return native, nil
-}
-
-// writeNative creates or updates a native DaemonSet. It uses strict validation, so an older host cluster rejects unknown fields.
-func (p *Projector) writeNative(ctx context.Context, native *appsv1.DaemonSet, manager string) (*appsv1.DaemonSet, error) {
-	client := p.host.AppsV1().DaemonSets(native.Namespace)
-	if native.UID == "" {
-		return client.Create(ctx, native, metav1.CreateOptions{DryRun: p.dryRun, FieldManager: manager, FieldValidation: metav1.FieldValidationStrict})
-	}
-	return client.Update(ctx, native, metav1.UpdateOptions{DryRun: p.dryRun, FieldManager: manager, FieldValidation: metav1.FieldValidationStrict})
 }
 
 // report sets the conditions from o and writes the desired object. It emits an Event if o is a new problem.
@@ -186,7 +167,11 @@ func (c *controller) reportFailure(ctx context.Context, source, desired *appsv1.
 // reportMissingSource emits an Event for a native copy whose source DaemonSet does not exist. The copy is never deleted, because
 // Pinnace's etcd may have been emptied or restored from a backup.
 func (c *controller) reportMissingSource(ctx context.Context, name cache.ObjectName) error {
-	native, err := c.getNative(ctx, name.Namespace, name.Name)
+	read := c.getNative
+	if native, listed := c.watched.native(name); native == nil && listed {
+		read = assumeMissing // a copy that the informer has yet to see causes another sync
+	}
+	native, err := read(ctx, name.Namespace, name.Name)
 	// Forbidden means that the RoleBinding was deleted, usually with its namespace.
 	if err != nil && !apierrors.IsForbidden(err) {
 		return err

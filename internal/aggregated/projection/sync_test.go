@@ -75,7 +75,7 @@ func TestDeletionWithOtherFinalizer(t *testing.T) {
 			source.DeletionTimestamp, source.Finalizers = &now, append([]string{finalizer}, others...)
 			require.NoError(t, store.updateRecord(t.Context(), source, old, false))
 		}
-		if _, err := c.deleteCopy(t.Context(), source); err != nil {
+		if _, err := c.deleteCopy(t.Context(), source, versions{}); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := c.getNative(t.Context(), source.Namespace, source.Name); err != nil || (got != nil) != test.wantCopy {
@@ -180,7 +180,7 @@ func TestRefusedHandoverOfDetachedCopy(t *testing.T) {
 	})
 	events := eventrecord.NewFakeRecorder(1)
 	c := &controller{Projector: &Projector{key: testKey, host: host}, events: events}
-	if done, err := c.deleteCopy(t.Context(), source); !done || err != nil || len(events.Events) != 1 {
+	if done, err := c.deleteCopy(t.Context(), source, versions{}); !done || err != nil || len(events.Events) != 1 {
 		t.Errorf("got done=%t, error %v and %d Events, want a finished deletion with one Event", done, err, len(events.Events))
 	}
 }

@@ -55,8 +55,8 @@ func (c clusterAdmission) Validate(ctx context.Context, a admission.Attributes, 
 	return c.ignoreIfNamespaceTerminating(ctx, a, c.validateRequest(ctx, a))
 }
 
-func (c clusterAdmission) isAuthorsRequest(ctx context.Context, a admission.Attributes) bool {
-	return a.GetResource().GroupResource() == c.sources.resource.GroupResource() && !isController(ctx)
+func (p *Projector) isAuthorsRequest(ctx context.Context, a admission.Attributes) bool {
+	return a.GetResource().GroupResource() == p.sources.resource.GroupResource() && !isController(ctx)
 }
 
 // ignoreIfNamespaceTerminating drops a denial that would block the deletion of the namespace, in which no pod can start anyway.

@@ -22,7 +22,9 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/client-go/kubernetes/fake"
+	corev1listers "k8s.io/client-go/listers/core/v1"
 	clienttesting "k8s.io/client-go/testing"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/pinnace-io/pinnace/internal/kube/authoradmission"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -36,6 +38,7 @@ func (r *recordedWarnings) AddWarning(_, text string) { *r = append(*r, text) }
 func testClusterAdmission(source *appsv1.DaemonSet, objects ...runtime.Object) (clusterAdmission, *fake.Clientset) {
 	host := fake.NewClientset(append(objects, &corev1.Namespace{Name: source.Namespace})...)
 	p := &Projector{key: testKey, requestHost: host, sources: &sourceClient{}, namespaces: namespaceList{source.Namespace}}
+	p.cachedNamespaces = corev1listers.NewNamespaceLister(cache.NewIndexer(cache.MetaNamespaceKeyFunc, nil))
 	return newClusterAdmission(p, authoradmission.New(nil)), host
 }
 

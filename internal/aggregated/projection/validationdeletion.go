@@ -19,7 +19,7 @@ import (
 
 // deletion validates a deletion, and makes the response wait for it if that can free the name.
 func (c clusterAdmission) deletion(ctx context.Context, a admission.Attributes, source *appsv1.DaemonSet, policy metav1.DeletionPropagation) error {
-	if c.isNamespaceTerminating(ctx, source.Namespace) {
+	if !c.seemsActive(source.Namespace) && c.isNamespaceTerminating(ctx, source.Namespace) {
 		return nil // the namespace controller deletes the copy, and nobody can use the name again
 	}
 	r, _ := c.key.verify(source)

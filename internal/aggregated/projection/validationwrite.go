@@ -66,6 +66,11 @@ func hasSameContent(source, old *appsv1.DaemonSet) bool {
 
 // tryWrite follows the controller's plan as a dry run.
 func (c clusterAdmission) tryWrite(ctx context.Context, w writeRequest) error {
+	if w.old.UID == "" && w.signed && !w.adopting && !w.restoring {
+		if decided, err := c.tryCreation(ctx, w); decided {
+			return err
+		}
+	}
 	c.awaitCopy(ctx, w.old)
 	planned, err := c.planRequest(ctx, w)
 	if apierrors.IsForbidden(err) && (w.restoring || !w.changed) { // Pinnace has no RoleBinding yet
@@ -92,6 +97,21 @@ func (c clusterAdmission) tryWrite(ctx context.Context, w writeRequest) error {
 	return nil
 }
 
+// tryCreation reads the native DaemonSet only if the dry run fails, because that also fails if the name is taken.
+func (c clusterAdmission) tryCreation(ctx context.Context, w writeRequest) (decided bool, _ error) {
+	planned, err := c.planCopy(ctx, w.source, w.record, true, assumeMissing)
+	if err != nil || planned.problem != nil {
+		return false, nil
+	}
+	result, hostErr := c.dryRunWrite(ctx, planned.next)
+	if hostErr != nil {
+		if native, err := c.getNative(ctx, w.source.Namespace, w.source.Name); native != nil || apierrors.IsForbidden(err) {
+			return false, nil
+		}
+	}
+	return true, c.afterDryRun(ctx, w, result, planned, hostErr)
+}
+
 // planRequest returns the plan that the controller will have once the request is stored.
 func (c clusterAdmission) planRequest(ctx context.Context, w writeRequest) (plan, error) {
 	if !w.signed {
@@ -100,9 +120,9 @@ func (c clusterAdmission) planRequest(ctx context.Context, w writeRequest) (plan
 	}
 	projected := cmp.Or(findCondition(&w.old.Status, conditionProjected), &appsv1.DaemonSetCondition{})
 	mayRecreate := projected.Reason != reasonCopyMissing
-	planned, err := c.planCopy(ctx, w.source, w.record, mayRecreate)
+	planned, err := c.planCopy(ctx, w.source, w.record, mayRecreate, c.getNative)
 	if err == nil && planned.problem != nil && planned.problem.reason == reasonSourceOutdated {
-		return c.planCopy(ctx, w.source, c.refreshed(ctx, w.source, w.record), mayRecreate)
+		return c.planCopy(ctx, w.source, c.refreshed(ctx, w.source, w.record), mayRecreate, c.getNative)
 	}
 	return planned, err
 }
@@ -150,13 +170,18 @@ func (c clusterAdmission) afterDryRun(ctx context.Context, w writeRequest, resul
 	if hostErr != nil && (!isDenial(hostErr) || invalidFields(hostErr) != nil) {
 		return hostErr
 	}
-	return preferAuthorDenial(c.validateWrite(ctx, w, result, planned), hostErr)
+	err := preferAuthorDenial(c.validateWrite(ctx, w, result, planned), hostErr)
+	if err == nil && planned.next != nil && !planned.applied {
+		requestStateFrom(ctx).accepted.Store(planned.revision, true)
+	}
+	return err
 }
 
 // dryRunWrite returns what the host would store, or nil if it fails.
 func (c clusterAdmission) dryRunWrite(ctx context.Context, next *appsv1.DaemonSet) (*appsv1.DaemonSet, error) {
 	next = next.DeepCopy()
 	next.ResourceVersion = "" // a change of the status must not hide the decision
+	next.ManagedFields = nil  // as in desiredCopy
 	result, err := c.writeNative(ctx, next, Name)
 	if err != nil {
 		return nil, explainRepeat(err, requestStateFrom(ctx).mutation.Load())

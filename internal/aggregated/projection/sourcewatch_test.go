@@ -33,7 +33,7 @@ func (s *scriptedWatches) Watch(context.Context, string, storage.ListOptions) (w
 	return next, nil
 }
 
-func TestStorageWatcherOutlastsFailures(t *testing.T) {
+func TestFollowingSourcesOutlastsFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		source := func(name string, finalizers ...string) *appsv1.DaemonSet {
 			return &appsv1.DaemonSet{Namespace: "default", Name: name, Finalizers: finalizers}
@@ -49,8 +49,8 @@ func TestStorageWatcherOutlastsFailures(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		var got []string
-		watcher := storageWatcher{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
-		watcher.run(ctx, func(_ watch.EventType, source *appsv1.DaemonSet) {
+		sources := sourceClient{store: &scriptedWatches{watches: []watch.Interface{nil, failed, closed, open}}}
+		sources.follow(ctx, func(_ watch.EventType, source *appsv1.DaemonSet) {
 			if hasFinalizer(source) {
 				got = append(got, cache.MetaObjectToName(source).String())
 			}
