@@ -15,16 +15,19 @@ import (
 	"github.com/pinnace-io/pinnace/internal/kube/storageargs"
 )
 
+// cacherOptions holds what only embedded etcd supports.
+type cacherOptions struct{ immediateProgress, cachedGets bool }
+
 // withCacher adds a watch cache to a decorator. It is modeled on genericregistry.StorageWithCacher, which cannot be used because
 // it does not wrap an existing storage.
-func withCacher(backend Backend, uncached generic.StorageDecorator, immediateProgress bool) generic.StorageDecorator {
+func withCacher(backend Backend, uncached generic.StorageDecorator, options cacherOptions) generic.StorageDecorator {
 	return storageargs.Decorator(func(args storageargs.Args) (storage.Interface, factory.DestroyFunc, error) {
 		raw, destroyRaw, err := args.Open(uncached)
 		if err != nil {
 			return nil, nil, err
 		}
 		watched, forget := backend.Changes().Track(args.Config.GroupResource, args.ResourcePrefix, withStreamPerWatch(raw))
-		if immediateProgress {
+		if options.immediateProgress {
 			watched = withImmediateProgress(watched)
 		}
 		watchCache, err := cacher.NewCacherFromConfig(cacher.Config{
@@ -46,7 +49,11 @@ func withCacher(backend Backend, uncached generic.StorageDecorator, immediatePro
 			destroyRaw()
 			return nil, nil, fmt.Errorf("%s: watch cache of %s: %w", backend, args.Config.GroupResource, err)
 		}
-		delegator := cacher.NewCacheDelegator(watchCache, smallPages{raw})
+		var consistent storage.Interface = smallPages{raw}
+		if options.cachedGets {
+			consistent = cachedGets{consistent, watchCache, args.New}
+		}
+		delegator := cacher.NewCacheDelegator(watchCache, consistent)
 		// The destroy function must be idempotent, because a resource and its subresources share the storage and each calls it.
 		return delegator, sync.OnceFunc(func() {
 			forget()

@@ -249,7 +249,7 @@ func TestImmediateProgress(t *testing.T) {
 			raw, destroy, err := args.Open(e.Uncached())
 			return countedProgress{raw, &requests}, destroy, err
 		})
-		s := pods(t, withCacher(e, counted, immediate), "pods", true)
+		s := pods(t, withCacher(e, counted, cacherOptions{immediateProgress: immediate}), "pods", true)
 		pod := &example.Pod{Namespace: "ns", Name: strconv.FormatBool(immediate)}
 		require.NoError(t, s.Create(ctx, podsPrefix+"ns/"+pod.Name, pod, &example.Pod{}, 0))
 		require.Eventually(t, func() error { // the cache and its watch start in the background

@@ -301,7 +301,9 @@ func (x *External) memberStatus(ctx context.Context) (*clientv3.StatusResponse, 
 }
 
 // Decorator implements Backend.
-func (x *External) Decorator() generic.StorageDecorator { return withCacher(x, x.Uncached(), false) }
+func (x *External) Decorator() generic.StorageDecorator {
+	return withCacher(x, x.Uncached(), cacherOptions{})
+}
 
 // Changes implements Backend.
 func (x *External) Changes() *changes.Tracker { return &x.changes }

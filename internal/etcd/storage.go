@@ -23,7 +23,8 @@ import (
 
 // Decorator implements Backend.
 func (e *Embedded) Decorator() generic.StorageDecorator {
-	return withCacher(e, storageargs.Decorator(storageFactory{e, &e.interned}.open), e.config.Test.ImmediateProgress)
+	options := cacherOptions{immediateProgress: e.config.Test.ImmediateProgress, cachedGets: true}
+	return withCacher(e, storageargs.Decorator(storageFactory{e, &e.interned}.open), options)
 }
 
 // Uncached implements Backend.
@@ -85,7 +86,7 @@ func (f storageFactory) newStore(client *kubernetes.Client, args storageargs.Arg
 		codec, decoder = f.pool.Wrap(codec, decoder)
 	}
 	store, err := etcd3.New(client, f.compactor, codec, args.New, args.NewList, f.config.Prefix, args.ResourcePrefix,
-		config.GroupResource, transformer, config.LeaseManagerConfig, decoder, versioner)
+		config.GroupResource, transformer, config.LeaseManagerConfig, revisionDecoder{decoder}, versioner)
 	if err != nil {
 		return nil, nil, err
 	}
