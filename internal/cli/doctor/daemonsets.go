@@ -14,9 +14,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
@@ -35,16 +35,13 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 		return nil, nil
 	}
 	// A source is created before its copy, so the copies are listed first.
-	copies, copiesErr := insp.Kube.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: daemonsetcopy.SourceUIDLabel})
+	copies, copiesErr := insp.listCopies(ctx)
 	var out []Finding
 	sources := sets.New[string]()
 	healthy := 0
 	copied := sets.New[string]()
-	if copiesErr == nil {
-		copies.Items = slices.DeleteFunc(copies.Items, func(native appsv1.DaemonSet) bool { return !daemonsetcopy.Is(&native) })
-		for _, native := range copies.Items {
-			copied.Insert(native.Labels[daemonsetcopy.SourceUIDLabel])
-		}
+	for _, native := range copies {
+		copied.Insert(native.Labels[daemonsetcopy.SourceUIDLabel])
 	}
 	err := eachObject(ctx, insp, resource, &appsv1.DaemonSetList{}, func(_ schema.GroupResource, source *appsv1.DaemonSet) error {
 		sources.Insert(source.Namespace + "/" + source.Name)
@@ -70,30 +67,64 @@ func projectedDaemonSets(ctx context.Context, insp *inspection) ([]Finding, erro
 	if err := cmp.Or(err, copiesErr); err != nil {
 		return out, err
 	}
-	for _, native := range copies.Items {
-		name := native.Namespace + "/" + native.Name
-		if sources.Has(name) || native.Annotations[daemonsetcopy.SourceAnnotation] != resource.GroupResource().String()+"/"+native.Name {
-			continue // the annotation tells the copies of another installation apart
-		}
-		// Both may have been deleted between the two lists.
-		current, err := insp.Kube.AppsV1().DaemonSets(native.Namespace).Get(ctx, native.Name, metav1.GetOptions{})
-		if err != nil && !apierrors.IsNotFound(err) {
-			return out, err
-		}
-		if err == nil && current.DeletionTimestamp == nil && daemonsetcopy.Is(current) {
-			out = append(out, Finding{
-				Status: Warning, Message: fmt.Sprintf("the native DaemonSet %s runs without its source (SourceMissing)", name),
-				Remedy: "apply the source again and adopt the DaemonSet, or detach and delete the DaemonSet, which stops its pods",
-				// The admission policy for copies refuses to delete one that has the label.
-				Command: fmt.Sprintf("kubectl label -n %s daemonsets.apps/%s %s- && kubectl delete -n %[1]s daemonsets.apps/%[2]s",
-					native.Namespace, native.Name, daemonsetcopy.SourceUIDLabel),
-			})
-		}
+	// The annotation tells the copies of another installation apart.
+	copies = slices.DeleteFunc(copies, func(native appsv1.DaemonSet) bool {
+		return sources.Has(native.Namespace+"/"+native.Name) ||
+			native.Annotations[daemonsetcopy.SourceAnnotation] != resource.GroupResource().String()+"/"+native.Name
+	})
+	missing, err := insp.missingSources(ctx, copies)
+	if err != nil {
+		return out, err
 	}
+	out = append(out, missing...)
 	if len(out) == 0 && healthy > 0 {
 		out = []Finding{{Status: OK, Message: "every projected DaemonSet has an up-to-date copy"}}
 	}
 	return out, nil
+}
+
+func (insp *inspection) listCopies(ctx context.Context) ([]appsv1.DaemonSet, error) {
+	list, err := insp.Kube.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: daemonsetcopy.SourceUIDLabel})
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(list.Items, func(native appsv1.DaemonSet) bool { return !daemonsetcopy.Is(&native) }), nil
+}
+
+// missingSources reports the copies whose sources were not found, in one finding.
+func (insp *inspection) missingSources(ctx context.Context, suspects []appsv1.DaemonSet) ([]Finding, error) {
+	if len(suspects) == 0 {
+		return nil, nil
+	}
+	suspected := sets.New[types.UID]()
+	for _, native := range suspects {
+		suspected.Insert(native.UID)
+	}
+	// A source and its copy may both have been deleted between the first two lists.
+	copies, err := insp.listCopies(ctx)
+	copies = slices.DeleteFunc(copies, func(native appsv1.DaemonSet) bool {
+		return native.DeletionTimestamp != nil || !suspected.Has(native.UID)
+	})
+	if len(copies) == 0 {
+		return nil, err
+	}
+	var names []string
+	for _, native := range copies {
+		names = append(names, native.Namespace+"/"+native.Name)
+	}
+	finding := Finding{
+		Status: Warning, Message: fmt.Sprintf("the native DaemonSet %s runs without its source (SourceMissing)", names[0]),
+		Remedy: "apply the source again and adopt the DaemonSet, or detach and delete the DaemonSet, which stops its pods",
+		// The admission policy for copies refuses to delete one that has the label.
+		Command: fmt.Sprintf("kubectl label -n %s daemonsets.apps/%s %s- && kubectl delete -n %[1]s daemonsets.apps/%[2]s",
+			copies[0].Namespace, copies[0].Name, daemonsetcopy.SourceUIDLabel),
+	}
+	if len(names) > 1 {
+		finding.Message = fmt.Sprintf("%d native DaemonSets run without their sources (SourceMissing): %s", len(names), summarizeNames(names))
+		finding.Remedy = "restore the sources, or apply them again and adopt the DaemonSets. To list all copies, run"
+		finding.Command = "kubectl get daemonsets.apps --all-namespaces --selector=" + daemonsetcopy.SourceUIDLabel
+	}
+	return []Finding{finding}, nil
 }
 
 // renamedDaemonSets returns the resource of the sources, if it is reachable.

@@ -4,13 +4,19 @@
 package doctor_test
 
 import (
+	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
 )
 
 // A server cannot report a delay in the condition Projected if admission refuses its writes to the status.
@@ -30,6 +36,37 @@ func TestUnansweredChange(t *testing.T) {
 		cluster.paths["/apis/apps.pinnace.dev/v1/daemonsets?limit=500"] = appsv1.DaemonSetList{Items: []appsv1.DaemonSet{source}}
 		if got := findingsOf(cluster.report(t), "daemonsets"); !strings.HasPrefix(got, want) {
 			t.Errorf("after %s: got %q, want the prefix %q", age, got, want)
+		}
+	}
+}
+
+func TestMissingSourcesAreSummarized(t *testing.T) {
+	t.Parallel()
+	for count, want := range map[int]string{
+		1:   "warning the native DaemonSet agents/agent-000 runs without its source (SourceMissing)",
+		500: "warning 500 native DaemonSets run without their sources (SourceMissing): agents/agent-000, agents/agent-001, agents/agent-002 and 497 more",
+	} {
+		var copies []runtime.Object
+		for i := range count {
+			name := fmt.Sprintf("agent-%03d", i)
+			copies = append(copies, &appsv1.DaemonSet{
+				Namespace: "agents", Name: name, UID: types.UID(name), Labels: map[string]string{daemonsetcopy.SourceUIDLabel: name},
+				Annotations:   map[string]string{daemonsetcopy.SourceAnnotation: "daemonsets.apps.pinnace.dev/" + name},
+				ManagedFields: []metav1.ManagedFieldsEntry{{Manager: daemonsetcopy.FieldManager}},
+			})
+		}
+		cluster := newFakeCluster([]any{availableAPIService("apps.pinnace.dev")}, nil, copies...)
+		cluster.paths["/apis/apps.pinnace.dev/v1/daemonsets?limit=500"] = appsv1.DaemonSetList{}
+		var requests atomic.Int32
+		cluster.refuse = func(_, resource string) error {
+			if resource == "daemonsets" {
+				requests.Add(1)
+			}
+			return nil
+		}
+		got := findingsOf(cluster.report(t), "daemonsets")
+		if !strings.HasPrefix(got, want) || strings.Count(got, "(SourceMissing)") != 1 || requests.Load() != 2 {
+			t.Errorf("%d copies: got %.300q after %d requests, want only %q after 2", count, got, requests.Load(), want)
 		}
 	}
 }
