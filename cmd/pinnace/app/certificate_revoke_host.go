@@ -64,21 +64,21 @@ func (f *revokeFlags) revokeHost(
 	}
 	var errs []error
 	users := sets.New[string]()
-	// The newest comes first. It takes the earlier ones of its key along, so the server reads their records only once.
+	revoker := caclient.NewRevoker(pki, reason)
+	// The newest comes first, because it takes the earlier ones of its key along.
 	for _, record := range slices.Backward(records) {
-		spec := pkiv1alpha1.CertificateRevocationSpec{SerialNumber: record.Spec.SerialNumber, Reason: reason}
 		warnAboutAccount(c, record)
-		revocation, _, err := caclient.Revoke(ctx, pki, spec)
+		revocation, err := revoker.Revoke(ctx, record)
 		if err == nil && reason == pkiv1alpha1.ReasonKeyCompromise {
 			users.Insert(caclient.UserOf(revocation))
 		}
 		switch {
 		case err != nil:
-			errs = append(errs, fmt.Errorf("revoking certificate %s: %w", spec.SerialNumber, err))
+			errs = append(errs, fmt.Errorf("revoking certificate %s: %w", record.Spec.SerialNumber, err))
 		case c.json:
 			errs = append(errs, printJSON(c.OutOrStdout(), revocation))
 		default:
-			c.printLine("Revoked certificate %s", spec.SerialNumber)
+			c.printLine("Revoked certificate %s", record.Spec.SerialNumber)
 		}
 	}
 	for _, user := range sets.List(users) {

@@ -37,8 +37,8 @@ func RecordsOfHost(
 	ctx context.Context, pki pkiclient.Interface, name string, reason pkiv1alpha1.RevocationReason,
 ) (records []*pkiv1alpha1.IssuedCertificate, anyRevoked bool, _ error) {
 	now, last := time.Now(), map[string]*pkiv1alpha1.IssuedCertificate{}
-	err := EachRecord(ctx, pki, Filter{}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-		if !HasHost(record.Spec.SubjectAltNames, name) {
+	err := EachRecord(ctx, pki, Filter{DNSName: name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
+		if !HasHost(record.Spec.SubjectAltNames, name) { // an empty name does not filter
 			return nil
 		}
 		if status := record.Status; status.RevocationTime != nil &&

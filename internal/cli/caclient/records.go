@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"iter"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	pkigroup "github.com/pinnace-io/pinnace/internal/pki/apis/pki"
 	pkiclient "github.com/pinnace-io/pinnace/internal/pki/client"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/pkg/apis/certificates"
@@ -34,6 +36,8 @@ type Filter struct {
 	ACME string
 	// Name matches a substring of the subject or of a SAN, ignoring case. A domain name may be in Unicode or Punycode.
 	Name string
+	// DNSName matches a whole DNS name, as HasHost does.
+	DNSName string
 	// CommonName matches the whole common name, which is the user name of a login.
 	CommonName string
 	State      pkiv1alpha1.CertificateState
@@ -66,6 +70,7 @@ func (f Filter) matches(record *pkiv1alpha1.IssuedCertificate, now time.Time) bo
 		(f.ACME == "" || f.ACME == spec.Request.ACMEAccount || f.ACME == spec.Request.ACMECredential) &&
 		(!f.Native || spec.Request.Native) &&
 		(f.Name == "" || hasName(spec.Subject) || slices.ContainsFunc(spec.SubjectAltNames, hasName)) &&
+		(f.DNSName == "" || HasHost(spec.SubjectAltNames, f.DNSName)) &&
 		(f.CommonName == "" || f.CommonName == commonNameOf(record)) &&
 		(f.State == "" || f.State == f.Issuers.StateOf(record, now)) &&
 		(f.Since == 0 || now.Sub(record.CreationTimestamp.Time) <= f.Since) &&
@@ -98,8 +103,7 @@ func comparableName(text string) string {
 
 // EachRecord calls visit for each matching IssuedCertificate, in name order. It keeps only one page of results in memory.
 func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now time.Time, visit func(*pkiv1alpha1.IssuedCertificate) error) error {
-	records := certrecords.Client{API: pki.IssuedCertificates()}
-	for record, err := range records.Scan(ctx, fields.Everything()) {
+	for record, err := range candidates(ctx, certrecords.Client{API: pki.IssuedCertificates()}, filter.lookup()) {
 		if err == nil && filter.matches(record, now) {
 			err = visit(record)
 		}
@@ -108,6 +112,35 @@ func EachRecord(ctx context.Context, pki pkiclient.Interface, filter Filter, now
 		}
 	}
 	return nil
+}
+
+// lookup returns the selector with which a server finds the filter's records in its index, or one that selects all.
+func (f Filter) lookup() fields.Selector {
+	// An international name has several spellings, and the index knows only the one in the certificate.
+	if f.DNSName != "" && !internationalLabel.MatchString(strings.ToLower(f.DNSName)) {
+		return fields.OneTermEqualSelector(pkigroup.DNSNameField, f.DNSName)
+	}
+	if f.CommonName != "" {
+		return fields.OneTermEqualSelector(pkigroup.CommonNameField, f.CommonName)
+	}
+	return fields.Everything()
+}
+
+// candidates yields the records of a lookup. It yields all if the server is from an earlier release, or is still indexing.
+func candidates(ctx context.Context, records certrecords.Client, lookup fields.Selector) iter.Seq2[*pkiv1alpha1.IssuedCertificate, error] {
+	return func(yield func(*pkiv1alpha1.IssuedCertificate, error) bool) {
+		mayFallBack := !lookup.Empty()
+		for record, err := range records.Scan(ctx, lookup) {
+			if mayFallBack && (apierrors.IsBadRequest(err) || apierrors.IsServiceUnavailable(err)) {
+				records.Scan(ctx, fields.Everything())(yield)
+				return
+			}
+			mayFallBack = false
+			if !yield(record, err) {
+				return
+			}
+		}
+	}
 }
 
 // ErrNoRecord means that a certificate has no IssuedCertificate object that the user may read.

@@ -76,6 +76,12 @@ func (s *services) extendPKI(storage map[string]rest.Storage, config *genericapi
 			storage[name] = tables.Endpoint(storage[name])
 		}
 	}
+	err := extend(storage, etcdkeys.Records, func(records certrecords.TableEndpoint) rest.Storage {
+		return certrecords.WithLookups(records, s.index.Lookup)
+	})
+	if err != nil {
+		return err
+	}
 	s.authorities = authorities
 	s.checker.Authorities, _ = authorities.(rest.Lister)
 	storage[etcdkeys.Authorities+"/crl"] = s.crls.Subresource(s.groups.pki.Group)

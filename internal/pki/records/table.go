@@ -35,20 +35,21 @@ type Tables struct {
 func (t *Tables) Endpoint(endpoint rest.Storage) rest.Storage {
 	switch generated := endpoint.(type) {
 	case *recordstorage.REST:
-		return tableEndpoint{REST: generated, tables: t}
+		return TableEndpoint{REST: generated, tables: t}
 	case *recordstorage.StatusREST:
 		return statusTableEndpoint{StatusREST: generated, tables: t}
 	}
 	return endpoint
 }
 
-type tableEndpoint struct {
+// TableEndpoint is the endpoint of IssuedCertificates, with the tables.
+type TableEndpoint struct {
 	*recordstorage.REST
 	tables *Tables
 }
 
 // ConvertToTable implements rest.TableConvertor.
-func (e tableEndpoint) ConvertToTable(ctx context.Context, obj, options runtime.Object) (*metav1.Table, error) {
+func (e TableEndpoint) ConvertToTable(ctx context.Context, obj, options runtime.Object) (*metav1.Table, error) {
 	return e.tables.convert(ctx, e.REST, obj, options)
 }
 

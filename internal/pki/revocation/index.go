@@ -30,6 +30,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
+	"github.com/pinnace-io/pinnace/internal/pki/apis/pki"
 	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
@@ -60,6 +61,8 @@ func renewsNames(subject string, sans []string) property {
 // hasName matches a SAN, or the subject of a certificate that has none.
 func hasName(name string) property { return property{"name", strings.ToLower(name)} }
 
+func hasCommonName(name string) property { return property{"common name", name} }
+
 func namesOf(subject string, sans []string) (names []property) {
 	if len(sans) == 0 {
 		return []property{hasName(subject)}
@@ -78,6 +81,9 @@ func propertiesOf(name string, spec pkiv1alpha1.IssuedCertificateSpec) []propert
 	// A certificate that is too large for its record cannot be used.
 	if certificate, err := certs.ParseStored(spec.Certificate); err == nil {
 		properties = append(properties, hasKey(certificate))
+		if commonName := certificate.Subject.CommonName; commonName != "" {
+			properties = append(properties, hasCommonName(commonName))
+		}
 	}
 	if name != spec.SerialNumber {
 		properties = append(properties, hasSerial(spec.SerialNumber))
@@ -91,7 +97,7 @@ func propertiesOf(name string, spec pkiv1alpha1.IssuedCertificateSpec) []propert
 	return properties
 }
 
-// Index finds the records of a key or a series without reading other records. It is derived from the records in etcd and
+// Index finds the records of a key, a name or a series without reading other records. It is derived from the records in etcd and
 // kept in memory, so it also covers those that an earlier release or a restore has written.
 type Index struct {
 	*follower
@@ -233,7 +239,7 @@ func (x *Index) terms(ctx context.Context, kv *mvccpb.KeyValue) (terms []term) {
 }
 
 // WithName returns some of the records that share a SAN with the given ones, or that have only the given subject. It
-// reads at most limit records.
+// returns at most limit records.
 func (x *Index) WithName(
 	ctx context.Context, subject string, sans []string, limit int,
 ) ([]*pkiv1alpha1.IssuedCertificate, error) {
@@ -246,6 +252,20 @@ func (x *Index) WithKey(ctx context.Context, certificate *x509.Certificate) ([]*
 		return nil, err
 	}
 	return x.find(ctx, hasKey(certificate))
+}
+
+// Lookup implements certrecords.Finder. It fails at once while the index loads, because a client can list all records instead.
+func (x *Index) Lookup(ctx context.Context, lookup certrecords.Lookup) ([]*pkiv1alpha1.IssuedCertificate, error) {
+	immediately, cancel := context.WithCancel(ctx)
+	cancel()
+	if err := x.waitListed(immediately); err != nil {
+		return nil, err
+	}
+	wanted := hasName("DNS:" + lookup.Value)
+	if lookup.Field == pki.CommonNameField {
+		wanted = hasCommonName(lookup.Value)
+	}
+	return x.findSome(ctx, cmp.Or(lookup.Limit, math.MaxInt), func(name string) bool { return name <= lookup.After }, wanted)
 }
 
 // waitListed returns an error if ctx is done while the index loads, at startup or after it has fallen behind.
@@ -279,7 +299,7 @@ func (x *Index) find(ctx context.Context, wanted ...property) ([]*pkiv1alpha1.Is
 	return x.findSome(ctx, math.MaxInt, nil, wanted...)
 }
 
-// findSome is like find, but reads at most limit records, and none that skip, which may be nil, selects by name.
+// findSome is like find, but returns at most limit records, and reads none that skip, which may be nil, selects by name.
 func (x *Index) findSome(
 	ctx context.Context, limit int, skip func(name string) bool, wanted ...property,
 ) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
@@ -299,14 +319,17 @@ func (x *Index) findSome(
 		names.Insert(x.postings.names(x.term(p))...)
 	}
 	x.mu.RUnlock()
-	for _, name := range sets.List(names)[:min(len(names), limit)] {
+	for _, name := range sets.List(names) {
+		if len(found) == limit {
+			break
+		}
 		if skip != nil && skip(name) {
 			continue
 		}
 		switch record, err := x.records.API.Get(ctx, name, metav1.GetOptions{}); {
 		case apierrors.IsNotFound(err):
 		case IsUnreadable(err) && suspects.Has(name):
-			warning.AddWarning(ctx, "", fmt.Sprintf("record %s cannot be read; if it has the same key or series, its certificate stays valid", name))
+			warning.AddWarning(ctx, "", fmt.Sprintf("record %s cannot be read; if it has the same key, name or series, its certificate stays valid", name))
 		case err != nil:
 			return nil, err
 		case sets.New(propertiesOf(name, record.Spec)...).HasAny(wanted...):

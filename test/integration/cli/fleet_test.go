@@ -4,11 +4,14 @@
 package cli
 
 import (
+	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/pinnace-io/pinnace/internal/testing/require"
@@ -30,7 +33,7 @@ func TestFleet(t *testing.T) {
 	admin := session{kubeconfig: filepath.Join(dir, "admin.kubeconfig")}
 	for name, test := range map[string]func(*testing.T, session){
 		"several certificates": testSeveralCertificates, "revoke a host": testRevokeHost, "name in use": testNameInUse,
-		"peers": testPeers, "trust stores": testTrustStores,
+		"cost of revoking a host": testCostOfRevokingAHost, "peers": testPeers, "trust stores": testTrustStores,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, admin.forSubtest(t)) })
 	}
@@ -78,8 +81,46 @@ func testRevokeHost(_ *testing.T, s session) {
 	s.ok("certificate revoke bücher.test --yes", "token delete "+token.Name+".*already revoked")
 	s.ok("certificate revoke bücher.test --yes --reason=keyCompromise", "has 3 certificates")
 	s.fails("certificate request @second --approve --dns=bücher.test", "revoked")
+	s.fails("certificate revoke dns/ --yes", "nor the DNS name of a valid certificate")
 	s.fails("certificate revoke typo.test --yes", "nor the DNS name of a valid certificate")
 	s.ok("certificate revoke dns/intranet -y", "Revoked certificate "+s.serial("short"))
+}
+
+func testCostOfRevokingAHost(t *testing.T, s session) {
+	const renewals = 5
+	for _, reason := range []string{"keyCompromise", "privilegeWithdrawn"} {
+		name := strings.ToLower(reason)
+		s.enroll("@"+name, "--dns="+name+".test", "")
+		for range renewals {
+			s.machine().ok("certificate renew @"+name+" --force", "Renewed")
+		}
+		var revocations, scans atomic.Int32
+		counted := s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+			if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/certificaterevocations") {
+				revocations.Add(1)
+			}
+			if strings.HasSuffix(r.URL.Path, "/issuedcertificates") && !r.URL.Query().Has("fieldSelector") {
+				scans.Add(1)
+			}
+			forward.ServeHTTP(w, r)
+		})
+		counted.ok("certificate revoke "+name+".test --yes --reason="+reason, fmt.Sprintf(`(Revoked certificate \w+\n){%d}`, renewals+1))
+		if revocations.Load() != 1 || scans.Load() != 0 {
+			t.Errorf("%s: got %d requests to revoke and %d lists of all records, want 1 and 0", reason, revocations.Load(), scans.Load())
+		}
+		s.ok("certificate list --state=valid --name="+name, "No certificates")
+	}
+
+	// An earlier release does not know the selector, and a server refuses it while it indexes its records.
+	for _, code := range []int{http.StatusBadRequest, http.StatusServiceUnavailable} {
+		s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+			if strings.HasPrefix(r.URL.Query().Get("fieldSelector"), "dnsName") {
+				w.WriteHeader(code)
+				return
+			}
+			forward.ServeHTTP(w, r)
+		}).ok("certificate revoke keycompromise.test --yes", "already revoked")
+	}
 }
 
 func testNameInUse(_ *testing.T, s session) {

@@ -18,6 +18,7 @@ import (
 // +pinnace:selectableField=spec.serialNumber
 // +pinnace:selectableField=spec.signerName
 // +pinnace:selectableField=spec.requester
+// +pinnace:fieldLabel=IssuedCertificateLabel
 // +pinnace:garbageCollection=Unsupported
 // +pinnace:columns
 type IssuedCertificate = v1alpha1.IssuedCertificate

@@ -41,7 +41,7 @@ func Install(scheme *runtime.Scheme, gv schema.GroupVersion) error {
 		)
 	}
 	metav1.AddToGroupVersion(scheme, gv)
-	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("IssuedCertificate"), issuedCertificateLabel); err != nil {
+	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("IssuedCertificate"), IssuedCertificateLabel); err != nil {
 		return fmt.Errorf("registering field labels for IssuedCertificate: %w", err)
 	}
 	if err := scheme.AddFieldLabelConversionFunc(gv.WithKind("ACMEAccount"), acmeAccountLabel); err != nil {
@@ -86,16 +86,6 @@ func issuedCertificateResource() resource.Resource {
 		},
 		New:     func() runtime.Object { return &pkiv1alpha1.IssuedCertificate{} },
 		NewList: func() runtime.Object { return &pkiv1alpha1.IssuedCertificateList{} },
-	}
-}
-
-// issuedCertificateLabel accepts the field selector labels that issuedcertificates support.
-func issuedCertificateLabel(label, value string) (string, string, error) {
-	switch label {
-	case "metadata.name", "spec.serialNumber", "spec.signerName", "spec.requester":
-		return label, value, nil
-	default:
-		return "", "", fmt.Errorf("field label not supported: %s", label)
 	}
 }
 
