@@ -39,7 +39,7 @@ func (c *chartCluster) start(ctx context.Context, binary string) error {
 	if err := renderChart(ctx, manifests, c.projected); err != nil {
 		return err
 	}
-	c.cluster.Durable, c.cluster.Args = true, commonArgs()
+	c.cluster.Durable, c.cluster.Args = true, append(c.cluster.Args, commonArgs()...)
 	if err := c.startWith(ctx, "--filename="+manifests, "--filename=hack/bench/testdata/aggregateduser.yaml"); err != nil {
 		return err
 	}

@@ -15,7 +15,9 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/transport"
 )
 
 // request is an HTTP request that is encoded in advance, so that the client uses little CPU time during a measurement.
@@ -45,11 +47,14 @@ func newClient(config *rest.Config) (*client, error) {
 		return nil, err
 	}
 	// Compression is off because decompressing would add load in the client.
-	transport := &http.Transport{TLSClientConfig: tls, ForceAttemptHTTP2: true, DisableCompression: true}
-	return &client{&http.Client{Transport: transport}, config.Host}, nil
+	var connection http.RoundTripper = &http.Transport{TLSClientConfig: tls, ForceAttemptHTTP2: true, DisableCompression: true}
+	if config.BearerToken != "" {
+		connection = transport.NewBearerAuthRoundTripper(config.BearerToken, connection)
+	}
+	return &client{&http.Client{Transport: connection}, config.Host}, nil
 }
 
-func (c *client) close() { c.http.CloseIdleConnections() }
+func (c *client) close() { utilnet.CloseIdleConnectionsFor(c.http.Transport) }
 
 // open sends a request and returns the response body, which the caller must close. A status other than 2xx is an error.
 func (c *client) open(ctx context.Context, r request) (io.ReadCloser, error) {

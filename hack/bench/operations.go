@@ -42,13 +42,16 @@ type operation struct {
 	exchange func(context.Context, *client, *object, request) ([]byte, error)
 }
 
-// targets holds the highest ratio of CPU time that we aim for in each mode, or 0 for none.
-type targets struct{ standalone, aggregated float64 }
+// targets holds the highest ratio of CPU time that we aim for in each mode, or 0 for none. Projected mode has only the rows with a target.
+type targets struct{ standalone, aggregated, projected float64 }
 
 // lengthFactor returns the multiple of its blocks that a row has in a mode.
 func (op *operation) lengthFactor(m mode) float64 {
 	if m == standaloneMode {
 		return float64(max(1, op.standaloneFactor))
+	}
+	if m == projectedMode {
+		return 0.5 // its requests take three times as long
 	}
 	return 1
 }
@@ -61,8 +64,8 @@ func operations() []*operation {
 }
 
 func daemonSetOperations(size subject) []*operation {
-	create := &operation{verb: "create", blocks: 24, standaloneFactor: 3, encode: createDaemonSet}
-	apply := &operation{verb: "apply, new", blocks: 20, encode: applyDaemonSet, targets: targets{0.6, 0}}
+	create := &operation{verb: "create", blocks: 24, standaloneFactor: 3, encode: createDaemonSet, targets: targets{projected: 5}}
+	apply := &operation{verb: "apply, new", blocks: 20, encode: applyDaemonSet, targets: targets{0.6, 0, 5}}
 	// A running DaemonSet has a status, and so a second field manager. Without a status, aggregated mode would mark it as stalled
 	// during a later row.
 	for _, op := range []*operation{create, apply} {
@@ -72,19 +75,19 @@ func daemonSetOperations(size subject) []*operation {
 		return &operation{verb: verb, blocks: blocks, after: apply.then, repeats: true, encode: encode, targets: t}
 	}
 	read := func(verb, mediaType string) *operation {
-		return &operation{verb: verb, blocks: 64, standaloneFactor: 4, after: apply.then, repeats: true, encode: get(mediaType)}
+		return &operation{verb: verb, blocks: 64, standaloneFactor: 4, after: apply.then, repeats: true, encode: get(mediaType), targets: targets{standalone: 0.5}}
 	}
 	all := []*operation{
 		create,
 		apply,
-		repeated("apply, unchanged", 20, applyDaemonSet, targets{0.6, 1}),
-		repeated("apply, new image", 20, applyImage, targets{0.6, 1}),
-		repeated("status, protobuf", 32, updateDaemonSetStatus, targets{0.5, 1}),
-		repeated("update, protobuf", 32, updateImage, targets{0.5, 1}),
-		repeated("strategic merge patch", 32, patchImage, targets{0.5, 1}),
+		repeated("apply, unchanged", 20, applyDaemonSet, targets{0.6, 1, 0}),
+		repeated("apply, new image", 20, applyImage, targets{0.6, 1, 3}),
+		repeated("status, protobuf", 32, updateDaemonSetStatus, targets{0.5, 1, 0}),
+		repeated("update, protobuf", 32, updateImage, targets{0.5, 1, 3}),
+		repeated("strategic merge patch", 32, patchImage, targets{0.5, 1, 3}),
 		read("get, protobuf", protobufType),
 		read("get, JSON", jsonType),
-		{verb: "delete", blocks: create.blocks, standaloneFactor: create.standaloneFactor, after: create.then, encode: remove},
+		{verb: "delete", blocks: create.blocks, standaloneFactor: create.standaloneFactor, after: create.then, encode: remove, targets: targets{projected: 5}},
 	}
 	for _, op := range all {
 		op.subject = size
@@ -102,7 +105,7 @@ func daemonSetOperations(size subject) []*operation {
 func csrOperations() (all []*operation) {
 	var previous *operation
 	add := func(verb string, encode func(*object) (request, error)) {
-		previous = &operation{subject: csr, verb: verb, blocks: 36, standaloneFactor: 6, after: previous, encode: encode, targets: targets{1, 3}}
+		previous = &operation{subject: csr, verb: verb, blocks: 36, standaloneFactor: 6, after: previous, encode: encode, targets: targets{0.9, 3, 0}}
 		all = append(all, previous)
 	}
 	add("create", createCSR)
@@ -133,6 +136,6 @@ func clusterOperations() []*operation {
 			},
 			encode:   func(o *object) (request, error) { return request{method: http.MethodGet, path: sets(o.side).path}, nil },
 			exchange: func(ctx context.Context, c *client, _ *object, r request) ([]byte, error) { return nil, c.do(ctx, r) }},
-		{subject: csr, verb: "from creation to certificate", blocks: 8, targets: targets{0, 3}, encode: createNodeCSR, exchange: awaitCertificate},
+		{subject: csr, verb: "from creation to certificate", blocks: 8, targets: targets{aggregated: 3}, encode: createNodeCSR, exchange: awaitCertificate},
 	}
 }

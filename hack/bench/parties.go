@@ -25,8 +25,8 @@ func startStandalone(ctx context.Context, c contender, dir string) (*party, erro
 }
 
 // startAggregated starts a cluster with the chart, whose users send their requests to the given groups.
-func startAggregated(ctx context.Context, name string, c *chartCluster, binary string, groups apiGroups) (*party, error) {
-	s, err := newSide(groups, c.cluster.User)
+func startAggregated(ctx context.Context, name string, c *chartCluster, binary string, groups apiGroups, users login) (*party, error) {
+	s, err := newSide(groups, users)
 	if err != nil {
 		return nil, err
 	}

@@ -28,48 +28,50 @@ type mode string
 const (
 	standaloneMode mode = "standalone"
 	aggregatedMode mode = "aggregated"
+	// projectedMode is aggregated mode in a namespace whose DaemonSets run pods.
+	projectedMode mode = "projected"
 )
+
+func allModes() []mode { return []mode{standaloneMode, aggregatedMode, projectedMode} }
 
 // requestsRun holds the flags of "bench requests".
 type requestsRun struct {
-	modes              []mode
-	only               *regexp.Regexp
-	binary, before     string
-	share              float64
-	profile, projected bool
-	document, readme   string
-	log                func(format string, args ...any)
+	modes                 []mode
+	only                  *regexp.Regexp
+	binary, before        string
+	share                 float64
+	profile, certificates bool
+	document, readme      string
+	log                   func(format string, args ...any)
 }
 
 func parseRequestsFlags(args []string) (r requestsRun, err error) {
 	set := flag.NewFlagSet(requestsCommand, flag.ExitOnError)
-	oneMode := set.String("mode", "", "measure only this mode: standalone or aggregated")
+	oneMode := set.String("mode", "", "measure only this mode: standalone, aggregated or projected")
 	pattern := set.String("only", "", "measure the rows that match this regular expression, such as 'Realistic.*apply|CSR'")
 	set.StringVar(&r.binary, "binary", program, "path of the pinnace binary")
 	set.StringVar(&r.before, "before", "", "compare with this pinnace binary instead of Kubernetes; the same binary shows the noise")
 	set.Float64Var(&r.share, "share", 1, "scale factor for request counts; smaller is faster and less precise")
 	set.BoolVar(&r.profile, "profile", false, "write CPU profiles of each row to bin/MODE-ROW*.pprof")
-	set.BoolVar(&r.projected, "projected", false, "in aggregated mode, enable projection, so that each write also has a dry run and a copy")
+	set.BoolVar(&r.certificates, "certificates", false, "give the users client certificates instead of bearer tokens")
 	set.StringVar(&r.document, "write", "", "replace the generated results in this Markdown file")
-	set.StringVar(&r.readme, "readme", "", "replace the generated ratios in this Markdown file; needs both modes")
+	set.StringVar(&r.readme, "readme", "", "replace the generated ratios in this Markdown file; needs all modes")
 	_ = set.Parse(args) // exits on error
 	if r.only, err = regexp.Compile(*pattern); err != nil {
 		return r, fmt.Errorf("--only: %w", err)
 	}
-	r.modes = slices.DeleteFunc([]mode{standaloneMode, aggregatedMode}, func(m mode) bool {
+	r.modes = slices.DeleteFunc(allModes(), func(m mode) bool {
 		return (*oneMode != "" && mode(*oneMode) != m) || len(r.operations(m)) == 0
 	})
 	switch {
-	case !slices.Contains([]mode{"", standaloneMode, aggregatedMode}, mode(*oneMode)):
-		return r, errors.New("--mode must be standalone or aggregated")
+	case *oneMode != "" && !slices.Contains(allModes(), mode(*oneMode)):
+		return r, errors.New("--mode must be standalone, aggregated or projected")
 	case len(r.modes) == 0:
 		return r, fmt.Errorf("--only: no row matches %q; a row is named like %q", *pattern, operations()[0].name())
 	case r.share <= 0:
 		return r, errors.New("--share must be greater than 0")
-	case r.projected && mode(*oneMode) != aggregatedMode:
-		return r, errors.New("--projected needs --mode=aggregated")
-	case r.document+r.readme != "" && (*pattern+r.before != "" || r.profile || r.projected):
-		return r, errors.New("--write and --readme cannot be combined with --only, --before, --profile or --projected")
+	case r.document+r.readme != "" && (*pattern+r.before != "" || r.profile || r.certificates):
+		return r, errors.New("--write and --readme cannot be combined with --only, --before, --profile or --certificates")
 	case r.readme != "" && *oneMode != "":
 		return r, errors.New("--readme cannot be combined with --mode")
 	}
@@ -82,7 +84,9 @@ func (r requestsRun) operations(m mode) []*operation {
 	if m == aggregatedMode {
 		all = append(all, clusterOperations()...)
 	}
-	return slices.DeleteFunc(all, func(op *operation) bool { return !r.only.MatchString(op.name()) })
+	return slices.DeleteFunc(all, func(op *operation) bool {
+		return !r.only.MatchString(op.name()) || (m == projectedMode && op.targets.projected == 0)
+	})
 }
 
 // measureRequests compares the cost of single requests with Kubernetes', or with that of another binary.
@@ -111,7 +115,7 @@ func measureRequests(ctx context.Context, args []string) error {
 	if r.readme == "" {
 		return nil
 	}
-	return writeDocument(r.readme, requestsCommand, requestsHeadline(results[0], results[1]))
+	return writeDocument(r.readme, requestsCommand, requestsHeadline(results[0], results[1], results[2]))
 }
 
 // result measures a mode, and notes the conditions.
@@ -119,9 +123,6 @@ func (r requestsRun) result(ctx context.Context, m mode) (out requestsResult, er
 	out = requestsResult{mode: m, baseline: againstKubernetes}
 	if out.build, err = describeBuild(r.binary); err != nil {
 		return out, err
-	}
-	if r.projected {
-		out.baseline = withoutTargets
 	}
 	if r.before != "" {
 		if out.baseline, err = baselineOf(r.binary, r.before); err != nil {
@@ -199,19 +200,35 @@ func (r requestsRun) start(ctx context.Context, m mode, baseline bool, dir strin
 	if err := errors.Join(err, os.Mkdir(dir, 0o700)); err != nil {
 		return nil, err
 	}
+	tokens, err := writeTokenFile(dir)
+	if err != nil {
+		return nil, err
+	}
+	logIn := tokens.replace
+	if r.certificates {
+		logIn = func(withCertificate login) login { return withCertificate }
+	}
 	name, binary, groups := "Pinnace", r.binary, renamedGroups()
 	switch {
 	case baseline && r.before != "":
 		name, binary = "Before", r.before
-	case baseline && m == standaloneMode:
-		return startStandalone(ctx, kubeAPIServer(assets), dir)
 	case baseline:
 		name, groups = "Native", nativeGroups()
 	}
-	if m == standaloneMode {
-		return startStandalone(ctx, pinnace(name, binary), dir)
+	if m != standaloneMode {
+		cluster := &chartCluster{hostCluster: newHostCluster(assets, dir), projected: m == projectedMode}
+		cluster.cluster.Args = []string{tokens.flag()}
+		return startAggregated(ctx, name, cluster, binary, groups, logIn(cluster.cluster.User))
 	}
-	return startAggregated(ctx, name, &chartCluster{hostCluster: newHostCluster(assets, dir), projected: r.projected}, binary, groups)
+	server := pinnaceWith(name, binary, tokens.flag())
+	if baseline && r.before == "" {
+		server = kubeAPIServer(assets, tokens.flag())
+	}
+	started, err := startStandalone(ctx, server, dir)
+	if err == nil {
+		started.login = logIn(started.login)
+	}
+	return started, err
 }
 
 // profiled calls work, and with --profile writes a profile of each API server among the processes.

@@ -13,15 +13,15 @@ import (
 func TestRequestsFlags(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string][]mode{
-		"--write=a --readme=b":             {standaloneMode, aggregatedMode},
+		"--write=a --readme=b":             {standaloneMode, aggregatedMode, projectedMode},
 		"--mode=standalone":                {standaloneMode},
 		"--only=list.of":                   {aggregatedMode},
-		"--mode=aggregated --projected":    {aggregatedMode},
+		"--mode=projected":                 {projectedMode},
 		"--mode=standalone --only=list.of": nil,
 		"--mode=other":                     nil,
 		"--only=(":                         nil,
 		"--share=0":                        nil,
-		"--projected":                      nil,
+		"--mode=projected --only=CSR":      nil,
 		"--write=a --only=CSR":             nil,
 		"--write=a --before=b":             nil,
 		"--write=a --profile":              nil,
@@ -39,7 +39,7 @@ func resultWith(t *testing.T, m mode, ratios map[string]float64) requestsResult 
 	r := requestsResult{mode: m, names: [2]string{"Theirs", "Ours"}}
 	for _, op := range operations() {
 		if ratio, ok := ratios[op.name()]; ok {
-			r.comparisons = append(r.comparisons, comparison{op, 64, [2]requestCost{{total: 2}, {total: 2 * ratio}}})
+			r.comparisons = append(r.comparisons, comparison{op: op, requests: 64, costs: [2]requestCost{{total: 2}, {total: 2 * ratio}}})
 		}
 	}
 	if len(r.comparisons) != len(ratios) {
@@ -66,8 +66,9 @@ func TestRequestTargets(t *testing.T) {
 		baseline baseline
 		want     []string
 	}{
-		{standaloneMode, againstKubernetes, []string{"0.60: met", "0.50: **missed**", "1.00: **missed**", "1.00: **missed**", "1.00: met", "1.00: **missed**"}},
+		{standaloneMode, againstKubernetes, []string{"0.60: met", "0.50: **missed**", "0.50: **missed**", "1.00: **missed**", "0.90: met", "0.90: **missed**"}},
 		{aggregatedMode, againstKubernetes, []string{"1.00: met", "3.00: met", "3.00: met"}},
+		{projectedMode, againstKubernetes, []string{"5.00: met"}},
 		{aggregatedMode, againstItself, []string{outside, outside, within, outside, outside, outside}},
 		{standaloneMode, withoutTargets, nil},
 	} {
@@ -86,14 +87,30 @@ func TestHeadlineHasTheWorstRealisticRatio(t *testing.T) {
 	ratios["Realistic DaemonSet: apply, new"] = 1.6
 	aggregated := resultWith(t, aggregatedMode, ratios)
 	standalone.doubts, aggregated.doubts = []string{"the machine was busy"}, []string{"the machine was busy"}
-	const want = `| Requests for a      | Standalone mode | Aggregated mode |
-|---------------------|----------------:|----------------:|
-| Realistic DaemonSet |    0.55 to 1.04 |    0.58 to 1.60 |
-| CSR                 |    0.80 to 2.00 |    0.80 to 2.00 |
+	projected := resultWith(t, projectedMode, map[string]float64{"Realistic DaemonSet: delete": 6})
+	const want = `| Requests for a                          | Standalone mode | Aggregated mode |
+|-----------------------------------------|----------------:|----------------:|
+| CSR                                     |    0.80 to 2.00 |    0.80 to 2.00 |
+| Realistic DaemonSet that is only stored |    0.55 to 1.04 |    0.58 to 1.60 |
+| One that runs pods: delete              |                 |            6.00 |
 
 **Low confidence: the machine was busy.**
 `
-	if diff := cmp.Diff(want, requestsHeadline(standalone, aggregated)); diff != "" {
+	if diff := cmp.Diff(want, requestsHeadline(standalone, aggregated, projected)); diff != "" {
 		t.Errorf("headline (-want +got):\n%s", diff)
+	}
+}
+
+func TestCountRequests(t *testing.T) {
+	t.Parallel()
+	const metrics = `# HELP apiserver_request_total Counter of requests
+apiserver_request_total{code="200",resource="daemonsets",subresource="status",verb="PUT"} 7
+apiserver_request_total{code="404",resource="namespaces",subresource="",verb="GET"} 2
+apiserver_request_total{code="200",resource="daemonsets",subresource="",verb="WATCH"} 100
+apiserver_request_total{code="201",resource="subjectaccessreviews",subresource="",verb="POST"} 100
+apiserver_request_duration_seconds_count{group="apps",resource="daemonsets",verb="PUT"} 100
+`
+	if got := countRequests(metrics); got != 9 {
+		t.Errorf("got %g requests, want 9", got)
 	}
 }

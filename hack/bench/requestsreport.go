@@ -19,7 +19,7 @@ type baseline int
 const (
 	againstKubernetes baseline = iota
 	againstItself
-	// withoutTargets is another binary, or a cluster with projection.
+	// withoutTargets is another binary.
 	withoutTargets
 )
 
@@ -49,8 +49,11 @@ type requestsResult struct {
 // rows returns a table whose last column has the targets.
 func (r requestsResult) rows() [][]string {
 	header := []string{"Request", "Requests", r.names[0] + " (ms)", r.names[1] + " (ms)", "Ratio"}
-	if r.mode == aggregatedMode {
+	if r.mode != standaloneMode {
 		header = append(header, "In kube-apiserver (ms)", "In the replicas (ms)", "Latency, "+r.names[0]+" (ms)", "Latency, "+r.names[1]+" (ms)")
+	}
+	if r.mode == projectedMode {
+		header = append(header, "Requests that it takes")
 	}
 	header = append(header, "Target")
 	rows := [][]string{header, nil}
@@ -61,8 +64,11 @@ func (r requestsResult) rows() [][]string {
 			}
 			base, cost := c.costs[0], c.costs[1]
 			row := []string{c.op.verb, fmt.Sprint(c.requests), digits(base.total), digits(cost.total), digits(c.ratio())}
-			if r.mode == aggregatedMode {
+			if r.mode != standaloneMode {
 				row = append(row, digits(cost.apiServer), digits(cost.replicas), digits(base.latency), digits(cost.latency))
+			}
+			if r.mode == projectedMode {
+				row = append(row, fmt.Sprintf("%.1f", c.served))
 			}
 			rows = append(rows, append(row, r.target(c)))
 		}
@@ -82,28 +88,30 @@ func (r requestsResult) target(c comparison) string {
 		return ""
 	case r.mode == aggregatedMode:
 		return targetCell(c.ratio(), c.op.targets.aggregated)
+	case r.mode == projectedMode:
+		return targetCell(c.ratio(), c.op.targets.projected)
 	}
 	return targetCell(c.ratio(), c.op.targets.standalone)
 }
 
-// extremes returns the comparisons with the lowest and the highest ratio.
-func (r requestsResult) extremes(of subject) (best, worst comparison) {
+// ratioRange returns the lowest and the highest ratio of a subject.
+func (r requestsResult) ratioRange(of subject) string {
 	byRatio := func(a, b comparison) int { return cmp.Compare(a.ratio(), b.ratio()) }
-	return slices.MinFunc(r.about(of), byRatio), slices.MaxFunc(r.about(of), byRatio)
+	return digits(slices.MinFunc(r.about(of), byRatio).ratio()) + " to " + digits(slices.MaxFunc(r.about(of), byRatio).ratio())
 }
 
 // requestsHeadline returns the README's table.
-func requestsHeadline(standalone, aggregated requestsResult) string {
-	rows := [][]string{{"Requests for a", "Standalone mode", "Aggregated mode"}, nil}
-	for _, of := range []subject{realistic, csr} {
-		row := []string{string(of)}
-		for _, r := range []requestsResult{standalone, aggregated} {
-			best, worst := r.extremes(of)
-			row = append(row, digits(best.ratio())+" to "+digits(worst.ratio()))
-		}
-		rows = append(rows, row)
+func requestsHeadline(standalone, aggregated, projected requestsResult) string {
+	rows := [][]string{
+		{"Requests for a", "Standalone mode", "Aggregated mode"},
+		nil,
+		{string(csr), standalone.ratioRange(csr), aggregated.ratioRange(csr)},
+		{string(realistic) + " that is only stored", standalone.ratioRange(realistic), aggregated.ratioRange(realistic)},
 	}
-	doubts := slices.Concat(standalone.doubts, aggregated.doubts)
+	for _, c := range projected.about(realistic) {
+		rows = append(rows, []string{"One that runs pods: " + c.op.verb, "", digits(c.ratio())})
+	}
+	doubts := slices.Concat(standalone.doubts, aggregated.doubts, projected.doubts)
 	slices.Sort(doubts)
 	return markdown(rows) + lowConfidence(slices.Compact(doubts))
 }

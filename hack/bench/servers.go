@@ -35,7 +35,7 @@ type server struct {
 	// issuer is nil if the server issues no certificates.
 	issuer issuer
 	// user returns a client config with a certificate for the given user. It is nil if the server has no Kubernetes API.
-	user func(name string, groups ...string) (*rest.Config, error)
+	user login
 	// etcd is the URL of the server's external etcd, if it has one.
 	etcd string
 	// webApps is set if the server has the kind that "bench crd" measures. Such a server may lack the built-in APIs.
@@ -49,9 +49,9 @@ func commonArgs() []string {
 	return []string{"--allow-privileged=true", "--feature-gates=DetectCacheInconsistency=false"}
 }
 
-func kubeAPIServer(assets string) contender {
+func kubeAPIServer(assets string, args ...string) contender {
 	return contender{"kube-apiserver + etcd", func(ctx context.Context, dir string) (*server, error) {
-		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Args: commonArgs()}
+		cluster := &kube.Cluster{Assets: assets, Dir: dir, Durable: true, Args: append(commonArgs(), args...)}
 		if err := cluster.Start(ctx); err != nil {
 			return nil, err
 		}
@@ -59,9 +59,11 @@ func kubeAPIServer(assets string) contender {
 	}}
 }
 
-func pinnace(name, program string) contender {
+func pinnace(name, program string) contender { return pinnaceWith(name, program) }
+
+func pinnaceWith(name, program string, args ...string) contender {
 	return contender{name, func(ctx context.Context, dir string) (*server, error) {
-		return startPinnace(ctx, program, dir, commonArgs()...)
+		return startPinnace(ctx, program, dir, append(commonArgs(), args...)...)
 	}}
 }
 

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/client-go/rest"
 )
 
 // userGroup has the same role as userName.
@@ -42,7 +41,7 @@ type side struct {
 	// projected is set if a controller also writes to the DaemonSets.
 	projected bool
 
-	login func(name string, groups ...string) (*rest.Config, error)
+	login login
 	users []*client
 
 	nodes nodeRequests
@@ -52,7 +51,7 @@ type side struct {
 }
 
 // newSide returns a side without connections. The caller must call close.
-func newSide(groups apiGroups, login func(name string, groups ...string) (*rest.Config, error)) (*side, error) {
+func newSide(groups apiGroups, login login) (*side, error) {
 	scheme := runtime.NewScheme()
 	scheme.AddKnownTypes(schema.GroupVersion{Group: groups.apps, Version: "v1"}, &appsv1.DaemonSet{})
 	scheme.AddKnownTypes(schema.GroupVersion{Group: groups.certificates, Version: "v1"}, &certificatesv1.CertificateSigningRequest{})
@@ -67,7 +66,7 @@ func newSide(groups apiGroups, login func(name string, groups ...string) (*rest.
 // connect ensures that n users have an open connection.
 func (s *side) connect(ctx context.Context, n int) error {
 	for len(s.users) < n {
-		config, err := s.login(fmt.Sprint(userName, "-", len(s.users)), userGroup)
+		config, err := s.login(nthUser(len(s.users)), userGroup)
 		if err != nil {
 			return err
 		}

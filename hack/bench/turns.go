@@ -53,6 +53,8 @@ type comparison struct {
 	op       *operation
 	requests int
 	costs    [2]requestCost
+	// served is the number of requests for DaemonSets and Namespaces that one of the other party's causes, including itself.
+	served float64
 }
 
 func (c comparison) ratio() float64 { return c.costs[1].total / c.costs[0].total }
@@ -72,6 +74,13 @@ func (p pair) compare(ctx context.Context, op *operation, blocks int, around fun
 	if err != nil {
 		return out, err
 	}
+	if err := p.settle(ctx); err != nil {
+		return out, err
+	}
+	before, err := p[1].servedRequests(ctx)
+	if err != nil {
+		return out, err
+	}
 	seconds, err := p.charge(ctx, func() error {
 		return around(func() error {
 			return takeTurns(blocks, func(i int) error {
@@ -83,6 +92,11 @@ func (p pair) compare(ctx context.Context, op *operation, blocks int, around fun
 	if err != nil {
 		return out, err
 	}
+	after, err := p[1].servedRequests(ctx)
+	if err != nil {
+		return out, err
+	}
+	out.served = (after - before) / float64(out.requests)
 	for i := range p {
 		took, err := both[i].send(ctx, latencyRequests, 1)
 		if err != nil {
