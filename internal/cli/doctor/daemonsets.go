@@ -26,6 +26,8 @@ import (
 const (
 	recordAnnotation = privileged.RecordAnnotation
 	maxPending       = 30 * time.Second
+	// maxMissingSources is the most copies without a source that get a finding each.
+	maxMissingSources = 3
 )
 
 // projectedDaemonSets reports the sources that are not projected, and the copies that have no source.
@@ -91,7 +93,7 @@ func (insp *inspection) listCopies(ctx context.Context) ([]appsv1.DaemonSet, err
 	return slices.DeleteFunc(list.Items, func(native appsv1.DaemonSet) bool { return !daemonsetcopy.Is(&native) }), nil
 }
 
-// missingSources reports the copies whose sources were not found, in one finding.
+// missingSources reports the copies whose sources were not found.
 func (insp *inspection) missingSources(ctx context.Context, suspects []appsv1.DaemonSet) ([]Finding, error) {
 	if len(suspects) == 0 {
 		return nil, nil
@@ -105,26 +107,28 @@ func (insp *inspection) missingSources(ctx context.Context, suspects []appsv1.Da
 	copies = slices.DeleteFunc(copies, func(native appsv1.DaemonSet) bool {
 		return native.DeletionTimestamp != nil || !suspected.Has(native.UID)
 	})
-	if len(copies) == 0 {
-		return nil, err
-	}
 	var names []string
+	var out []Finding
 	for _, native := range copies {
-		names = append(names, native.Namespace+"/"+native.Name)
+		name := native.Namespace + "/" + native.Name
+		names = append(names, name)
+		out = append(out, Finding{
+			Status: Warning, Message: fmt.Sprintf("the native DaemonSet %s runs without its source (SourceMissing)", name),
+			Remedy: "apply the source again and adopt the DaemonSet, or detach and delete the DaemonSet, which stops its pods",
+			// The admission policy for copies refuses to delete one that has the label.
+			Command: fmt.Sprintf("kubectl label -n %s daemonsets.apps/%s %s- && kubectl delete -n %[1]s daemonsets.apps/%[2]s",
+				native.Namespace, native.Name, daemonsetcopy.SourceUIDLabel),
+		})
 	}
-	finding := Finding{
-		Status: Warning, Message: fmt.Sprintf("the native DaemonSet %s runs without its source (SourceMissing)", names[0]),
-		Remedy: "apply the source again and adopt the DaemonSet, or detach and delete the DaemonSet, which stops its pods",
-		// The admission policy for copies refuses to delete one that has the label.
-		Command: fmt.Sprintf("kubectl label -n %s daemonsets.apps/%s %s- && kubectl delete -n %[1]s daemonsets.apps/%[2]s",
-			copies[0].Namespace, copies[0].Name, daemonsetcopy.SourceUIDLabel),
+	if len(out) <= maxMissingSources {
+		return out, err
 	}
-	if len(names) > 1 {
-		finding.Message = fmt.Sprintf("%d native DaemonSets run without their sources (SourceMissing): %s", len(names), summarizeNames(names))
-		finding.Remedy = "restore the sources, or apply them again and adopt the DaemonSets. To list all copies, run"
-		finding.Command = "kubectl get daemonsets.apps --all-namespaces --selector=" + daemonsetcopy.SourceUIDLabel
-	}
-	return []Finding{finding}, nil
+	return []Finding{{
+		Status:  Warning,
+		Message: fmt.Sprintf("%d native DaemonSets run without their sources (SourceMissing): %s", len(names), summarizeNames(names)),
+		Remedy:  "restore the sources, or apply them again and adopt the DaemonSets. To list all copies, run",
+		Command: "kubectl get daemonsets.apps --all-namespaces --selector=" + daemonsetcopy.SourceUIDLabel,
+	}}, nil
 }
 
 // renamedDaemonSets returns the resource of the sources, if it is reachable.

@@ -102,7 +102,7 @@ func testClonesAreNotReported(t *testing.T, source daemonSetRef) {
 	}
 	var reported []string
 	for _, finding := range c.findings(t, "SourceMissing") {
-		reported = append(reported, regexp.MustCompile(`\w+/\w+`).FindAllString(finding.Message, -1)...)
+		reported = append(reported, regexp.MustCompile(`\w+/\w+`).FindString(finding.Message))
 	}
 	if diff := cmp.Diff([]string{"demo/advised", "demo/original", "webhooks/elsewhere"}, reported); diff != "" {
 		t.Errorf("the DaemonSets that doctor reports (-want +got):\n%s", diff)

@@ -201,7 +201,10 @@ func (c *projectionCluster) testEmptyEtcd(t *testing.T) {
 	pods := source.do(call{path: source.podsPath()}).field("items")
 	c.serve(t, enableProjection, "--etcd-prefix=/empty")
 	source.native().awaitEvent("SourceMissing", "daemonsets.apps.pinnace.dev/untouched")
-	source.awaitReported("SourceMissing", doctor.Warning)
+	source.awaitMetric("SourceMissing")
+	if found := c.findings(t, "SourceMissing"); len(found) != 1 || found[0].Status != doctor.Warning || !strings.Contains(found[0].Message, " more") {
+		t.Errorf("doctor reports %+v, want one warning that summarizes the copies", found)
+	}
 	source.expectError(c.admin, source.createCall(""), http.StatusConflict, "already exists")
 	source.create(adopting)
 	uid := source.awaitRollout().UID

@@ -46,15 +46,20 @@ func (d daemonSetRef) expectWarnings(c call, want ...string) {
 // awaitReported checks the metric, which this process's server exports, and doctor.
 func (d daemonSetRef) awaitReported(reason string, status doctor.Status) {
 	d.t.Helper()
+	d.awaitMetric(reason)
+	if found := d.findings(); len(found) != 1 || found[0].Status != status || !strings.Contains(found[0].Message, reason) || found[0].Remedy == "" {
+		d.t.Errorf("doctor reports %+v, want one %s for %s", found, status, reason)
+	}
+}
+
+func (d daemonSetRef) awaitMetric(reason string) {
+	d.t.Helper()
 	series := regexp.MustCompile(fmt.Sprintf(`pinnace_daemonset_projection_problems\{namespace=%q,reason=%q\} [1-9]`, d.namespace, reason))
 	require.Until(d.t, series.String(), func() bool {
 		metrics := httptest.NewRecorder()
 		legacyregistry.Handler().ServeHTTP(metrics, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 		return series.Match(metrics.Body.Bytes())
 	})
-	if found := d.findings(); len(found) != 1 || found[0].Status != status || !strings.Contains(found[0].Message, reason) || found[0].Remedy == "" {
-		d.t.Errorf("doctor reports %+v, want one %s for %s", found, status, reason)
-	}
 }
 
 func (d daemonSetRef) findings() []doctor.Finding {
