@@ -37,7 +37,7 @@ longest=(./test/integration/{aggregated,cli,lifecycle,upgrade,docs,manifests} ./
 in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIssuance|RenewalCheck)$'
 # These tests run last, one package at a time. Their requests take much CPU time, or must keep succeeding during a fault,
 # and beside the other tests they can exceed the servers' fixed timeouts.
-alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes|LargeCollection|LargestCRDCanBeAppliedAgain|ProjectionWithinMemoryLimit|SingleFailures)$'
+alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes|LargeCollection|LargestCRDCanBeAppliedAgain|ProjectionWithinMemoryLimit|SingleFailures|BusyControlPlane)$'
 alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset,aggregated})
 
 # go_test runs go test with the arguments after the first, which names its results file.
@@ -114,7 +114,7 @@ test_gate() {
   export PINNACE_TEST_GATE=true
   # shellcheck disable=SC2046 # import paths have no spaces
   go_test gate $(except "${longest[@]}" ./... -- "${whole_in_quick[@]}") "$@" -skip="$alone"
-  go_test alone ./test/integration/{lifecycle,apimachinery} "$@" -run="$alone"
+  go_test alone ./test/integration/{lifecycle,apimachinery,aggregated} "$@" -run="$alone"
   test_bench "$@"
 }
 
