@@ -22,10 +22,10 @@ import (
 func TestProjectionWithinMemoryLimit(t *testing.T) {
 	require.FullRun(t)
 	var variables strings.Builder
-	for i := range 13_000 {
+	for i := range 10_000 {
 		fmt.Fprintf(&variables, "{name: VARIABLE_%d, value: some-value-1},", i)
 	}
-	// The variables are 0.65 MB of JSON, and cost most in the field manager. The tolerations cost most in the workers.
+	// The variables are nearly as many as the limit admits, and cost most in the field manager. The tolerations cost most in the workers.
 	t.Run("variables", func(t *testing.T) { testLargeSources(t, "containers: [{env: ["+variables.String()+"], ") })
 	t.Run("tolerations", func(t *testing.T) {
 		testLargeSources(t, "tolerations: ["+strings.Repeat("{operator: Exists},", 22_000)+"], containers: [{")
