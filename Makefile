@@ -247,7 +247,7 @@ bench-tool: build
 	go -C hack/bench build -o ../../bin/bench .
 
 .PHONY: bench
-bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update the performance page (45 minutes; needs Helm)
+bench: bench-tool kube-binaries ## Compare costs with kube-apiserver, and update the performance page (1 hour; needs Helm)
 	bin/bench requests --write=docs/reference/performance.md --readme=README.md
 	bin/bench summary --write=docs/reference/performance.md $(BENCH_FLAGS)
 
