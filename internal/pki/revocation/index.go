@@ -265,7 +265,9 @@ func (x *Index) Lookup(ctx context.Context, lookup certrecords.Lookup) ([]*pkiv1
 	if lookup.Field == pki.CommonNameField {
 		wanted = hasCommonName(lookup.Value)
 	}
-	return x.findSome(ctx, cmp.Or(lookup.Limit, math.MaxInt), func(name string) bool { return name <= lookup.After }, wanted)
+	// An unreadable record may have the name, and a caller would take the list for complete.
+	refuse := func(name string) error { return fmt.Errorf("%s: %w", name, errUnreadableRecord) }
+	return x.search(ctx, cmp.Or(lookup.Limit, math.MaxInt), func(name string) bool { return name <= lookup.After }, refuse, wanted)
 }
 
 // waitListed returns an error if ctx is done while the index loads, at startup or after it has fallen behind.
@@ -302,6 +304,17 @@ func (x *Index) find(ctx context.Context, wanted ...property) ([]*pkiv1alpha1.Is
 // findSome is like find, but returns at most limit records, and reads none that skip, which may be nil, selects by name.
 func (x *Index) findSome(
 	ctx context.Context, limit int, skip func(name string) bool, wanted ...property,
+) ([]*pkiv1alpha1.IssuedCertificate, error) {
+	warn := func(name string) error {
+		warning.AddWarning(ctx, "", fmt.Sprintf("record %s cannot be read; if it has the same key or series, its certificate stays valid", name))
+		return nil
+	}
+	return x.search(ctx, limit, skip, warn, wanted...)
+}
+
+// search is like findSome, but lets onUnreadable decide whether a record that cannot be read ends it.
+func (x *Index) search(
+	ctx context.Context, limit int, skip func(name string) bool, onUnreadable func(name string) error, wanted ...property,
 ) (found []*pkiv1alpha1.IssuedCertificate, _ error) {
 	for {
 		if err := cmp.Or(x.waitListed(ctx), x.sync(ctx)); err != nil {
@@ -329,7 +342,9 @@ func (x *Index) findSome(
 		switch record, err := x.records.API.Get(ctx, name, metav1.GetOptions{}); {
 		case apierrors.IsNotFound(err):
 		case IsUnreadable(err) && suspects.Has(name):
-			warning.AddWarning(ctx, "", fmt.Sprintf("record %s cannot be read; if it has the same key, name or series, its certificate stays valid", name))
+			if err := onUnreadable(name); err != nil {
+				return nil, err
+			}
 		case err != nil:
 			return nil, err
 		case sets.New(propertiesOf(name, record.Spec)...).HasAny(wanted...):

@@ -4,15 +4,22 @@
 package revocation
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/pinnace-io/pinnace/internal/pki/apis/pki"
+	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
+	typed "github.com/pinnace-io/pinnace/pkg/generated/clientset/typed/pki/v1alpha1"
 )
 
 func (r *replica) wantFound(p property, want ...string) {
@@ -71,6 +78,29 @@ func TestIndexRetriesUnreadableRecords(t *testing.T) {
 		r.recordEtcd.put(recordPrefix+serialOf(leaf), []byte("k8s:enc:"))
 		r.wantFound(hasKey(leaf), serialOf(leaf))
 		r.wantFound(inSeries("01"))
+	})
+}
+
+type undecodableRecords struct {
+	typed.IssuedCertificateInterface
+}
+
+func (undecodableRecords) Get(context.Context, string, metav1.GetOptions) (*pkiv1alpha1.IssuedCertificate, error) {
+	return nil, apierrors.NewInternalError(errors.New("no matching key"))
+}
+
+func TestLookupFailsIfARecordIsUnreadable(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		r.wantFound(inSeries("01")) // the index has loaded
+		lookup := certrecords.Lookup{Field: pki.DNSNameField, Value: "web.test"}
+		_, err := r.Index.Lookup(r.Context(), lookup)
+		require.NoError(r, err)
+		r.recordEtcd.put(recordPrefix+"0abc", []byte("k8s:enc:"))
+		r.Index.records.API = undecodableRecords{}
+		if _, err := r.Index.Lookup(r.Context(), lookup); !errors.Is(err, errUnreadableRecord) {
+			r.Errorf("got %v, want %v", err, errUnreadableRecord)
+		}
+		r.wantFound(inSeries("01")) // a revocation goes on
 	})
 }
 
