@@ -49,7 +49,8 @@ func (f tokenFile) replace(withCertificate login) login {
 			return nil, err
 		}
 		config = rest.AnonymousClientConfig(config)
-		if config.BearerToken = f.tokens[name]; config.BearerToken == "" {
+		config.BearerToken = f.tokens[name]
+		if config.BearerToken == "" {
 			return nil, fmt.Errorf("user %s has no token: lower --share", name)
 		}
 		return config, nil
