@@ -74,18 +74,19 @@ type player struct {
 	target   *Target         // nil in a dry run
 	scenario *Scenario
 	pace     time.Duration
-	dir      string    // working directory for scripts
-	watches  []*stream // open watches, oldest first
+	dir      string     // working directory for scripts
+	watches  []*stream  // open watches, oldest first
+	recorded []Exchange // of kube-apiserver, if there is a recording
 	out      []Exchange
 	written  map[string]string // by collection, the resource version of the last write that the watch cache may lack
 }
 
 // Play runs a scenario and returns its exchanges, not yet normalized. It returns an error if the scenario is invalid or
-// its setup fails. A failed request is reported in its Exchange instead.
-func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target) (_ []Exchange, err error) {
+// its setup fails. A failed request is reported in its Exchange instead. The recorded exchanges tell which events to wait for.
+func (c *Corpus) Play(ctx context.Context, s *Scenario, target *Target, recorded ...Exchange) (_ []Exchange, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	p := &player{ctx: ctx, target: target, scenario: s, pace: c.Pace, written: map[string]string{}}
+	p := &player{ctx: ctx, target: target, scenario: s, pace: c.Pace, recorded: recorded, written: map[string]string{}}
 	scope := newScope(c.files, s)
 	namespace := scope.values["ns"].plain()
 	if err := target.makeNamespace(ctx, namespace); err != nil {
@@ -242,7 +243,7 @@ func (p *player) sendOne(scope *scope, step *Step) error {
 		}
 		p.recordWrite(r, e.Response)
 	case p.target != nil:
-		e.Response = p.target.send(p.ctx, r)
+		e.Response = p.sendAwaitingEvents(e.Name, r)
 		p.recordWrite(r, e.Response)
 	}
 	// A request without a name only waits for its condition.

@@ -104,17 +104,16 @@ func (r *Run) Play(ctx context.Context) ([]Result, error) {
 
 func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 	out := Result{Scenario: s, Differences: map[int][]Difference{}}
-	var theirsErr, oursErr error
+	// Only a replay fails without a recording.
+	recorded, theirsErr := Recorded(r.Recordings, s)
+	out.Theirs = recorded
+	var oursErr error
 	var wait sync.WaitGroup
-	wait.Go(func() {
-		if r.Theirs == nil {
-			out.Theirs, theirsErr = Recorded(r.Recordings, s)
-			return
-		}
-		out.Theirs, theirsErr = r.on(ctx, r.Theirs, s)
-	})
+	if r.Theirs != nil {
+		wait.Go(func() { out.Theirs, theirsErr = r.on(ctx, r.Theirs, s, recorded) })
+	}
 	if r.Ours != nil {
-		wait.Go(func() { out.Ours, oursErr = r.on(ctx, r.Ours, s) })
+		wait.Go(func() { out.Ours, oursErr = r.on(ctx, r.Ours, s, recorded) })
 	}
 	wait.Wait()
 	out.Err = errors.Join(theirsErr, oursErr)
@@ -143,7 +142,7 @@ func (r *Run) scenario(ctx context.Context, s *Scenario) Result {
 	return out
 }
 
-func (r *Run) on(ctx context.Context, servers Servers, s *Scenario) ([]Exchange, error) {
+func (r *Run) on(ctx context.Context, servers Servers, s *Scenario, recorded []Exchange) ([]Exchange, error) {
 	target, err := servers.Target(ctx, Requirements{Profile: s.Profile, Etcd: s.NeedsEtcd(), Alone: s.Alone})
 	if err != nil {
 		return nil, err
@@ -153,7 +152,7 @@ func (r *Run) on(ctx context.Context, servers Servers, s *Scenario) ([]Exchange,
 			return nil, err
 		}
 	}
-	exchanges, err := r.Corpus.Play(ctx, s, target)
+	exchanges, err := r.Corpus.Play(ctx, s, target, recorded...)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", target.Name, err)
 	}
