@@ -22,7 +22,7 @@ const rewatchDelay = time.Second
 // follow calls observe for each existing, changed or deleted source, until ctx is done. observe must not modify the source.
 // No selector matches finalizers or conditions, so an informer would make each replica encode and decode every change.
 func (c *sourceClient) follow(ctx context.Context, observe func(watch.EventType, *appsv1.DaemonSet)) {
-	if c.store == nil {
+	if c.store == nil { // the server does not serve DaemonSets
 		return
 	}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {

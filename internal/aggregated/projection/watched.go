@@ -12,6 +12,8 @@ import (
 	appsinformers "k8s.io/client-go/informers/apps/v1"
 	"k8s.io/client-go/metadata/metadatainformer"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/pinnace-io/pinnace/internal/memory"
 )
 
 // A stale DaemonSet looks like one that was restored from a backup. So the controller always reads a source from etcd, and takes a
@@ -26,12 +28,15 @@ type watched struct {
 	sources cache.Store
 	// natives has an informer for each watched namespace.
 	natives map[string]cache.SharedIndexInformer
+	held    *heldCopies
 }
 
 // watchObjects adds the informers to the queue.
 func (c *controller) watchObjects() {
 	sources := metadatainformer.NewFilteredMetadataInformer(c.sources.metadata, c.sources.resource, metav1.NamespaceAll, resyncPeriod, nil, nil).Informer()
-	c.watched = watched{sources: sources.GetStore(), natives: map[string]cache.SharedIndexInformer{}}
+	c.watched = watched{
+		sources: sources.GetStore(), natives: map[string]cache.SharedIndexInformer{}, held: &heldCopies{limit: memory.CacheSize(maxHeldBytes)},
+	}
 	c.watch(sources, c.sourceChanged)
 	for _, namespace := range c.namespaces.toWatch() {
 		c.watched.natives[namespace] = appsinformers.NewDaemonSetInformer(c.host, namespace, resyncPeriod, nil)
@@ -57,22 +62,9 @@ func (c *controller) watch(informer cache.SharedIndexInformer, onChange func(met
 		handle(obj)
 	}
 	// Ignore the errors. These two calls can fail only after the informer has started, and it has not started yet.
-	_ = informer.SetTransform(keepOnlyCopies)
+	_ = informer.SetTransform(c.watched.held.reduce)
 	_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{AddFunc: handle, UpdateFunc: update, DeleteFunc: handle})
 	c.queue.informers = append(c.queue.informers, informer)
-}
-
-// keepOnlyCopies reduces any other object to its name and version.
-func keepOnlyCopies(obj any) (any, error) {
-	switch object := obj.(type) {
-	case *metav1.PartialObjectMetadata:
-		return &metav1.PartialObjectMetadata{Namespace: object.Namespace, Name: object.Name, ResourceVersion: object.ResourceVersion}, nil
-	case *appsv1.DaemonSet:
-		if object.Labels[sourceUIDLabel] == "" {
-			return &appsv1.DaemonSet{Namespace: object.Namespace, Name: object.Name, ResourceVersion: object.ResourceVersion}, nil
-		}
-	}
-	return obj, nil
 }
 
 // isNewer is also true for versions that cannot be compared.
