@@ -99,6 +99,7 @@ type installer struct {
 
 func (i installer) install(apis []API) error {
 	i.codecs = listcache.New(i.scheme.Requests, cacheableObjects(apis), memory.CacheSize(listcache.DefaultSize))
+	i.codecs.CacheObjects()
 	i.groupCacheSize = groupCacheSize(i.scheme, apis)
 	if warnings := newDeprecations(i.scheme, apis); len(warnings) > 0 {
 		i.server.Handler.GoRestfulContainer.Filter(warnings.filter)

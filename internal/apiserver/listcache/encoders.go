@@ -42,7 +42,7 @@ type jsonEncoder struct {
 func (e jsonEncoder) Encode(obj runtime.Object, w io.Writer) error {
 	items := e.cache.items(obj)
 	if items == nil {
-		return e.Encoder.Encode(obj, w)
+		return e.cache.encodeObject(obj, w, func(w io.Writer) error { return e.Encoder.Encode(obj, w) })
 	}
 	var frame bytes.Buffer
 	if err := e.Encoder.Encode(withoutItems(obj), &frame); err != nil {
@@ -100,10 +100,12 @@ func (e protobufEncoder) Encode(obj runtime.Object, w io.Writer) error {
 func (e protobufEncoder) EncodeWithAllocator(obj runtime.Object, w io.Writer, memory runtime.MemoryAllocator) error {
 	items := e.cache.items(obj)
 	if items == nil {
-		if encoder, ok := e.Encoder.(runtime.EncoderWithAllocator); ok {
-			return encoder.EncodeWithAllocator(obj, w, memory)
-		}
-		return e.Encoder.Encode(obj, w)
+		return e.cache.encodeObject(obj, w, func(w io.Writer) error {
+			if encoder, ok := e.Encoder.(runtime.EncoderWithAllocator); ok {
+				return encoder.EncodeWithAllocator(obj, w, memory)
+			}
+			return e.Encoder.Encode(obj, w)
+		})
 	}
 	empty, ok := withoutItems(obj).(runtime.ProtobufMarshaller)
 	if !ok {

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unique"
 	"unsafe"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -83,12 +85,20 @@ type identity struct {
 	kind reflect.Type
 	// These counts tell an object apart from copies that omit its annotations or managedFields, such as the audit log's copies.
 	annotations, managedFields int32
+	// Only the response for a single object has these. See objectKey.
+	firstManager *metav1.ManagedFieldsEntry
+	servedAs     unique.Handle[schema.GroupVersionKind]
 }
 
-// key returns the cache key of object, or false if the object cannot be cached.
+// key returns the cache key of a list's item or an event's object, or false if it cannot be cached.
 func (c *cache) key(object runtime.Object) (key, bool) {
+	k, cacheable := c.stateKey(object)
+	return k, cacheable && object.GetObjectKind().GroupVersionKind().Empty()
+}
+
+func (c *cache) stateKey(object runtime.Object) (key, bool) {
 	kind := reflect.TypeOf(object)
-	if !c.kinds[kind] || object.GetObjectKind().GroupVersionKind() != (schema.GroupVersionKind{}) {
+	if !c.kinds[kind] {
 		return key{}, false
 	}
 	accessor, err := meta.Accessor(object)
@@ -124,6 +134,8 @@ type cache struct {
 	kinds map[reflect.Type]bool
 	// limit is the size of a generation in bytes.
 	limit int
+	// sightings is nil unless single objects are cached.
+	sightings *sightings
 
 	mu         sync.Mutex
 	young, old map[identity]entry
