@@ -126,8 +126,8 @@ func (insp *inspection) missingSources(ctx context.Context, suspects []appsv1.Da
 	return []Finding{{
 		Status:  Warning,
 		Message: fmt.Sprintf("%d native DaemonSets run without their sources (SourceMissing): %s", len(names), summarizeNames(names)),
-		Remedy:  "restore the sources, or apply them again and adopt the DaemonSets. To list all copies, run",
-		Command: "kubectl get daemonsets.apps --all-namespaces --selector=" + daemonsetcopy.SourceUIDLabel,
+		Remedy:  "apply the sources again and adopt the DaemonSets, or detach and delete them. To list them, run",
+		Command: "kubectl get events --all-namespaces --field-selector=reason=SourceMissing",
 	}}, nil
 }
 
