@@ -36,11 +36,11 @@ func HasHost(sans []string, name string) bool {
 func RecordsOfHost(
 	ctx context.Context, pki pkiclient.Interface, name string, reason pkiv1alpha1.RevocationReason,
 ) (records []*pkiv1alpha1.IssuedCertificate, anyRevoked bool, _ error) {
+	if name == "" {
+		return nil, false, nil // the filter would match every record
+	}
 	now, last := time.Now(), map[string]*pkiv1alpha1.IssuedCertificate{}
 	err := EachRecord(ctx, pki, Filter{DNSName: name}, now, func(record *pkiv1alpha1.IssuedCertificate) error {
-		if !HasHost(record.Spec.SubjectAltNames, name) { // an empty name does not filter
-			return nil
-		}
 		if status := record.Status; status.RevocationTime != nil &&
 			(reason != pkiv1alpha1.ReasonKeyCompromise || status.RevocationReason == reason) {
 			anyRevoked = true

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -67,7 +68,7 @@ func (c Config) warnAboutValidRenewals(ctx context.Context, superseded *pkiv1alp
 	var series []*pkiv1alpha1.IssuedCertificate
 	err := c.Index.awaitLoaded(ctx)
 	if err == nil {
-		series, err = c.Index.find(ctx, inSeries(superseded.Spec.SelfRenewal.Origin))
+		series, err = c.Index.findSome(ctx, math.MaxInt, c.Mirror.SerialRevoked, inSeries(superseded.Spec.SelfRenewal.Origin))
 	}
 	if err != nil {
 		warning.AddWarning(ctx, "", "cannot list the certificate's renewals, which stay valid: "+err.Error())
