@@ -3,7 +3,10 @@
 
 package pki
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // These field selectors look up IssuedCertificates in the server's index. Only a list supports them.
 const (
@@ -15,8 +18,7 @@ const (
 
 // IssuedCertificateLabel accepts the selectable fields of an IssuedCertificate, and those of the index.
 func IssuedCertificateLabel(label, value string) (string, string, error) {
-	switch label {
-	case "metadata.name", "spec.serialNumber", "spec.signerName", "spec.requester", DNSNameField, CommonNameField:
+	if slices.Contains(append(issuedCertificateResource().SelectableFields, "metadata.name", DNSNameField, CommonNameField), label) {
 		return label, value, nil
 	}
 	return "", "", fmt.Errorf("field label not supported: %s", label)
