@@ -7,5 +7,10 @@ import (
 	"context"
 )
 
-// Sync runs one reconciliation of the cached ClusterRoles.
-func (c *Controller) Sync(ctx context.Context) error { return c.aggregateAll(ctx) }
+// Sync runs one reconciliation after changes to the given ClusterRoles.
+func (c *Controller) Sync(ctx context.Context, changed ...any) error {
+	for _, role := range changed {
+		c.enqueue(role)
+	}
+	return c.sync(ctx)
+}

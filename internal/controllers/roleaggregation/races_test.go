@@ -44,7 +44,7 @@ func TestStaleCacheOverwritesNothing(t *testing.T) {
 	_, err = roles.Update(ctx, role("updated", "", "events"), metav1.UpdateOptions{})
 	require.NoError(t, err)
 
-	require.NoError(t, roleaggregation.New(roles, informer).Sync(ctx))
+	require.NoError(t, roleaggregation.New(roles, informer).Sync(ctx, role("source", "x")))
 
 	if _, err := roles.Get(ctx, "deleted", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 		t.Errorf("deleted: got %v, want NotFound", err)

@@ -40,6 +40,7 @@ type Controller struct {
 	client   rbacclient.ClusterRoleInterface
 	informer cache.SharedIndexInformer
 	lister   rbaclisters.ClusterRoleLister
+	changes  changes
 	changed  chan struct{}
 }
 
@@ -48,7 +49,13 @@ func New(client rbacclient.ClusterRoleInterface, informer rbacinformers.ClusterR
 	return &Controller{client: client, informer: informer.Informer(), lister: informer.Lister(), changed: make(chan struct{}, 1)}
 }
 
-func (c *Controller) enqueue() {
+func (c *Controller) enqueue(obj any) {
+	if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
+		obj = tombstone.Obj
+	}
+	if role, ok := obj.(*rbacv1.ClusterRole); ok {
+		c.changes.add(role)
+	}
 	select {
 	case c.changed <- struct{}{}:
 	default: // a sync is already pending
@@ -58,9 +65,12 @@ func (c *Controller) enqueue() {
 // Run aggregates rules until ctx is canceled.
 func (c *Controller) Run(ctx context.Context) {
 	registration, err := c.informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(any) { c.enqueue() },
-		UpdateFunc: func(any, any) { c.enqueue() },
-		DeleteFunc: func(any) { c.enqueue() },
+		AddFunc: c.enqueue,
+		UpdateFunc: func(old, obj any) {
+			c.enqueue(old)
+			c.enqueue(obj)
+		},
+		DeleteFunc: c.enqueue,
 	})
 	if err != nil {
 		return // the informer has stopped
@@ -71,7 +81,7 @@ func (c *Controller) Run(ctx context.Context) {
 	retry := initialRetryDelay
 	for {
 		var again <-chan time.Time
-		if err := c.aggregateAll(ctx); err == nil {
+		if err := c.sync(ctx); err == nil {
 			retry = initialRetryDelay
 		} else if ctx.Err() == nil {
 			klog.FromContext(ctx).Error(err, "Failed to aggregate ClusterRole rules; retrying", "after", retry)
@@ -87,28 +97,32 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 }
 
-func (c *Controller) aggregateAll(ctx context.Context) error {
+// sync updates the roles that the changes affect. It leaves those that fail for the next sync.
+func (c *Controller) sync(ctx context.Context) error {
+	changed := c.changes.take() // first, so that the list has all of these
 	roles, err := c.lister.List(labels.Everything())
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(roles, func(a, b *rbacv1.ClusterRole) int { return strings.Compare(a.Name, b.Name) })
 	var errs []error
 	for _, role := range roles {
-		if role.AggregationRule == nil {
+		if role.AggregationRule == nil || !dependsOn(role, changed) {
 			continue
 		}
 		rules, err := aggregate(role, roles)
 		if err == nil && !apiequality.Semantic.DeepEqual(rules, role.Rules) {
 			err = c.apply(ctx, role, rules)
 		}
-		errs = append(errs, err)
+		if err != nil {
+			c.changes.add(role)
+			errs = append(errs, err)
+		}
 	}
 	return errors.Join(errs...)
 }
 
 // aggregate returns the deduplicated rules of the ClusterRoles that the given role selects. The rules are ordered by selector
-// first, and then by the position of their ClusterRole in the roles slice.
+// first, and then by the name of their ClusterRole.
 func aggregate(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.PolicyRule, error) {
 	var rules []rbacv1.PolicyRule
 	known := sets.New[string]()
@@ -117,10 +131,11 @@ func aggregate(role *rbacv1.ClusterRole, roles []*rbacv1.ClusterRole) ([]rbacv1.
 		if err != nil {
 			return nil, err
 		}
-		for _, other := range roles {
-			if other.Name == role.Name || !selector.Matches(labels.Set(other.Labels)) {
-				continue
-			}
+		selected := slices.DeleteFunc(slices.Clone(roles), func(other *rbacv1.ClusterRole) bool {
+			return other.Name == role.Name || !selector.Matches(labels.Set(other.Labels))
+		})
+		slices.SortFunc(selected, func(a, b *rbacv1.ClusterRole) int { return strings.Compare(a.Name, b.Name) })
+		for _, other := range selected {
 			for _, rule := range other.Rules {
 				if text := ruleKey(rule); !known.Has(text) {
 					known.Insert(text)

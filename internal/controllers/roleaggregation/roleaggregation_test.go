@@ -91,4 +91,39 @@ func TestRulesAreAggregated(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitRules(t, client, "none", "leases")
+	// A role that loses its label matches only in its old state.
+	if _, err := client.RbacV1().ClusterRoles().Update(t.Context(), role("b", "z", "pods", "nodes"), metav1.UpdateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	awaitRules(t, client, "some", "events")
+	awaitRules(t, client, "none", "pods", "nodes", "leases")
+}
+
+func TestOnlyAffectedRolesAreAggregated(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		changed *rbacv1.ClusterRole
+		want    []string
+	}{
+		"a role that nothing selects": {role("other", "z"), nil},
+		"a selected role":             {role("a", "x"), []string{"of-x"}},
+		"an aggregating role":         {role("of-y", ""), []string{"of-y"}},
+	} {
+		client := fake.NewClientset()
+		informer := informers.NewSharedInformerFactory(client, 0).Rbac().V1().ClusterRoles()
+		// Both aggregating roles lack their rules, so each one that is aggregated is written.
+		for _, cached := range []*rbacv1.ClusterRole{
+			role("a", "x", "pods"), role("b", "y", "jobs"), aggregating(role("of-x", ""), "x"), aggregating(role("of-y", ""), "y"),
+		} {
+			require.NoError(t, informer.Informer().GetStore().Add(cached))
+		}
+		require.NoError(t, roleaggregation.New(client.RbacV1().ClusterRoles(), informer).Sync(t.Context(), test.changed))
+		var written []string
+		for _, action := range client.Actions() {
+			written = append(written, action.(clienttesting.PatchAction).GetName())
+		}
+		if diff := cmp.Diff(test.want, written); diff != "" {
+			t.Errorf("%s: written roles (-want +got):\n%s", name, diff)
+		}
+	}
 }
