@@ -45,6 +45,12 @@ func hasKey(certificate *x509.Certificate) property {
 	return property{"key", string(certificate.RawSubjectPublicKeyInfo)}
 }
 
+// hasKeyAndNames matches the certificates with the same key, subject and set of SANs. One key can have many others.
+func hasKeyAndNames(certificate *x509.Certificate) property {
+	sans := sets.List(sets.New(certrecords.AltNames(certificate.Extensions)...))
+	return property{"key and names", hasKey(certificate).value + certrecords.Name(certificate.RawSubject) + "\x00" + strings.Join(sans, "\x00")}
+}
+
 func inSeries(origin string) property { return property{"origin", origin} }
 
 // renews matches the renewals of a certificate that is not the first of its series.
@@ -80,7 +86,7 @@ func propertiesOf(name string, spec pkiv1alpha1.IssuedCertificateSpec) []propert
 	properties := namesOf(spec.Subject, spec.SubjectAltNames)
 	// A certificate that is too large for its record cannot be used.
 	if certificate, err := certs.ParseStored(spec.Certificate); err == nil {
-		properties = append(properties, hasKey(certificate))
+		properties = append(properties, hasKey(certificate), hasKeyAndNames(certificate))
 		if commonName := certificate.Subject.CommonName; commonName != "" {
 			properties = append(properties, hasCommonName(commonName))
 		}

@@ -104,6 +104,34 @@ func TestLookupFailsIfARecordIsUnreadable(t *testing.T) {
 	})
 }
 
+type countedRecords struct {
+	typed.IssuedCertificateInterface
+	reads int
+}
+
+func (c *countedRecords) Get(ctx context.Context, name string, options metav1.GetOptions) (*pkiv1alpha1.IssuedCertificate, error) {
+	c.reads++
+	return c.IssuedCertificateInterface.Get(ctx, name, options)
+}
+
+func TestRevocationReadsNoRecordWithOtherNames(t *testing.T) {
+	withReplica(t, func(r *replica) {
+		key := r.newKey()
+		other := r.issue(r.web, key, webSigner, "other")
+		earlier := r.issue(r.web, key, webSigner)
+		time.Sleep(time.Second)
+		later := r.issue(r.web, key, webSigner)
+		counted := &countedRecords{IssuedCertificateInterface: r.Index.records.API}
+		r.Index.records.API = counted
+		require.NoError(r, r.revoke(specOf(later, "")))
+		r.wantRevoked(true, earlier)
+		r.wantRevoked(false, other)
+		if counted.reads != 1 {
+			r.Errorf("read %d records, want only that of the earlier certificate", counted.reads)
+		}
+	})
+}
+
 func TestRevokingAKeyFailsWhileTheIndexIsStale(t *testing.T) {
 	withReplica(t, func(r *replica) {
 		r.recordEtcd.locked(func() { r.recordEtcd.stalled = true })

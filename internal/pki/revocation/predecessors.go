@@ -16,14 +16,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/endpoints/request"
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/pinnace-io/pinnace/internal/certs"
 	"github.com/pinnace-io/pinnace/internal/pki/etcdkeys"
-	certrecords "github.com/pinnace-io/pinnace/internal/pki/records"
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
@@ -33,7 +31,7 @@ func (c *creation) revokePredecessors(ctx context.Context, t target, reason pkiv
 	if t.chain == nil || t.searchErr != nil { // Create reports that error, and the user repeats the request
 		return nil
 	}
-	records, err := c.config.Index.findSome(ctx, math.MaxInt, c.config.Mirror.SerialRevoked, hasKey(t.chain[0]))
+	records, err := c.config.Index.findSome(ctx, math.MaxInt, c.config.Mirror.SerialRevoked, hasKeyAndNames(t.chain[0]))
 	if err != nil {
 		return apierrors.NewServiceUnavailable(fmt.Sprintf("certificate %s is revoked, but earlier ones for its key may be valid; "+
 			"repeat the request: %v", t.status.SerialNumber, err))
@@ -69,7 +67,7 @@ func (c *creation) revokePredecessors(ctx context.Context, t target, reason pkiv
 	return nil
 }
 
-// duplicates reports whether a certificate with the target's key is another valid one for its names, outside the revoked series.
+// duplicates reports whether a certificate with the target's key and names is another valid one, outside the revoked series.
 func (c *creation) duplicates(ctx context.Context, t target, certificate *x509.Certificate, record *pkiv1alpha1.IssuedCertificate) bool {
 	// The server revokes for ACME accounts, which may have sent another's CSR, and have no say over other signers.
 	if who, _ := request.UserFrom(ctx); who.GetName() == user.APIServerUser && !slices.Contains(t.signers, record.Spec.SignerName) {
@@ -79,9 +77,7 @@ func (c *creation) duplicates(ctx context.Context, t target, certificate *x509.C
 	if c.config.Clock.Now().After(certificate.NotAfter) || (series != nil && c.origins.Has(series.Origin)) {
 		return false
 	}
-	return !bytes.Equal(certificate.RawTBSCertificate, named.RawTBSCertificate) &&
-		certrecords.Name(certificate.RawSubject) == certrecords.Name(named.RawSubject) &&
-		sets.New(certrecords.AltNames(certificate.Extensions)...).Equal(sets.New(certrecords.AltNames(named.Extensions)...))
+	return !bytes.Equal(certificate.RawTBSCertificate, named.RawTBSCertificate)
 }
 
 // precedes reports whether the target was issued before a certificate. Within one second, the order of their records decides.
