@@ -41,6 +41,9 @@ func (f *revokeFlags) revokeHost(
 		return err
 	}
 	warnAboutTokens(ctx, c, pki, name)
+	if err := warnAboutWildcard(ctx, c, pki, name); err != nil {
+		return err
+	}
 	if reason == pkiv1alpha1.ReasonSuperseded {
 		c.report("Warning: this reason ends no series of renewals, so an expired certificate can still use a grace period")
 	}
@@ -48,7 +51,7 @@ func (f *revokeFlags) revokeHost(
 		c.report("All certificates of %s are already revoked or have expired", name)
 		return nil
 	} else if len(records) == 0 {
-		return adviseOnNames(c, fmt.Errorf("%q is neither a file, nor a serial number, nor the DNS name of a valid certificate", name))
+		return fmt.Errorf("%q is neither a file, nor a serial number, nor the DNS name of a valid certificate\n%s", name, adviceOnUsers(c))
 	}
 	c.report("%s has %s:", name, counted(len(records), "certificate"))
 	for _, record := range records {
@@ -85,6 +88,23 @@ func (f *revokeFlags) revokeHost(
 		warnAboutRequested(ctx, c, pki, user)
 	}
 	return errors.Join(errs...)
+}
+
+// warnAboutWildcard counts the certificates that are also valid for the host. They stay, because other hosts use them.
+func warnAboutWildcard(ctx context.Context, c *clientCommand, pki pkiclient.Interface, name string) error {
+	label, parent, found := strings.Cut(name, ".")
+	if !found || label == "*" {
+		return nil
+	}
+	wildcard := "*." + parent
+	defer announceScan(c)()
+	records, _, err := caclient.RecordsOfHost(ctx, pki, wildcard, pkiv1alpha1.ReasonSuperseded) // only the valid ones
+	records = slices.DeleteFunc(records, func(r *pkiv1alpha1.IssuedCertificate) bool { return caclient.HasHost(r.Spec.SubjectAltNames, name) })
+	if len(records) > 0 {
+		c.report("Warning: %s also covers this host, in %s; to revoke that too, run: %s certificate revoke %s",
+			wildcard, counted(len(records), "certificate"), c.Root().Name(), printable.ShellWord(wildcard))
+	}
+	return err
 }
 
 func warnAboutTokens(ctx context.Context, c *clientCommand, pki pkiclient.Interface, name string) {

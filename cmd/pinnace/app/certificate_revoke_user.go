@@ -16,8 +16,11 @@ import (
 
 // adviseOnNames adds to the error for an argument that may have been meant as the name of a host or a user.
 func adviseOnNames(c *clientCommand, err error) error {
-	return fmt.Errorf("%w\nfor a DNS name, write dns/NAME; "+
-		`for a user, revoke the serial numbers in "%s certificate list --common-name=USER"`, err, c.Root().Name())
+	return fmt.Errorf("%w\nfor a DNS name, write dns/NAME; %s", err, adviceOnUsers(c))
+}
+
+func adviceOnUsers(c *clientCommand) string {
+	return fmt.Sprintf(`for a user, revoke the serial numbers in "%s certificate list --common-name=USER"`, c.Root().Name())
 }
 
 // warnAboutRequested counts what a thief may have obtained with a user's login. A revocation does not reach that, because

@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
@@ -48,8 +50,33 @@ func isLookup(options *internalversion.ListOptions) bool {
 	})
 }
 
-func errUnsupportedLookup() error {
-	return apierrors.NewBadRequest(fmt.Sprintf("%s=VALUE or %s=VALUE must be the only selector, of a list of the current records", pki.DNSNameField, pki.CommonNameField))
+// lookupOf returns BadRequest for a list that the index cannot provide.
+func lookupOf(options *internalversion.ListOptions) (Lookup, error) {
+	wanted := options.FieldSelector.Requirements()
+	lookup := Lookup{Field: wanted[0].Field, After: options.Continue, Limit: int(max(0, options.Limit))}
+	// The value stays empty for any other operator.
+	lookup.Value, _ = options.FieldSelector.RequiresExactMatch(lookup.Field)
+	if lookup.Field == pki.DNSNameField {
+		lookup.Value = strings.TrimSuffix(lookup.Value, ".")
+	}
+	var problem string
+	switch {
+	case len(wanted) > 1, options.LabelSelector != nil && !options.LabelSelector.Empty(), options.ShardSelector != "":
+		problem = "cannot be combined with another selector"
+	case lookup.Value == "":
+		problem = "needs the form FIELD=NAME, with a name that is not empty"
+	case options.ResourceVersionMatch == metav1.ResourceVersionMatchExact:
+		problem = "finds only the current records, not those of an exact resource version"
+	case lookup.Field == pki.DNSNameField && strings.ContainsFunc(lookup.Value, func(r rune) bool { return r > unicode.MaxASCII }):
+		problem = `needs an international DNS name in its ASCII form, with "xn--"`
+	default:
+		return lookup, nil
+	}
+	return Lookup{}, errUnsupportedLookup(problem)
+}
+
+func errUnsupportedLookup(problem string) error {
+	return apierrors.NewBadRequest(fmt.Sprintf("a lookup by %s or %s %s", pki.DNSNameField, pki.CommonNameField, problem))
 }
 
 // List implements rest.Lister. The result of a lookup has no resource version, because each record is read by itself.
@@ -57,13 +84,10 @@ func (e LookupEndpoint) List(ctx context.Context, options *internalversion.ListO
 	if !isLookup(options) {
 		return e.TableEndpoint.List(ctx, options)
 	}
-	wanted := options.FieldSelector.Requirements()
-	value, exact := options.FieldSelector.RequiresExactMatch(wanted[0].Field)
-	hasOthers := len(wanted) > 1 || (options.LabelSelector != nil && !options.LabelSelector.Empty()) || options.ShardSelector != ""
-	if !exact || value == "" || hasOthers || options.ResourceVersionMatch == metav1.ResourceVersionMatchExact {
-		return nil, errUnsupportedLookup()
+	lookup, err := lookupOf(options)
+	if err != nil {
+		return nil, err
 	}
-	lookup := Lookup{Field: wanted[0].Field, Value: value, After: options.Continue, Limit: int(max(0, options.Limit))}
 	found, err := e.find(ctx, lookup)
 	if err != nil {
 		return nil, apierrors.NewServiceUnavailable("looking up the records: " + err.Error())
@@ -81,7 +105,7 @@ func (e LookupEndpoint) List(ctx context.Context, options *internalversion.ListO
 // Watch implements rest.Watcher. The store would take a field of the index for an empty one, and send no event.
 func (e LookupEndpoint) Watch(ctx context.Context, options *internalversion.ListOptions) (watch.Interface, error) {
 	if isLookup(options) {
-		return nil, errUnsupportedLookup()
+		return nil, errUnsupportedLookup("cannot be watched")
 	}
 	return e.TableEndpoint.Watch(ctx, options)
 }

@@ -84,6 +84,12 @@ func testRevokeHost(_ *testing.T, s session) {
 	s.fails("certificate revoke dns/ --yes", "nor the DNS name of a valid certificate")
 	s.fails("certificate revoke typo.test --yes", "nor the DNS name of a valid certificate")
 	s.ok("certificate revoke dns/intranet -y", "Revoked certificate "+s.serial("short"))
+
+	s.ok("certificate request @wildcard --approve --dns=*.shop.test", "Issued")
+	s.ok("certificate request @both --approve --dns=*.shop.test,web.shop.test", "Issued")
+	s.ok("certificate revoke web.shop.test -y", `Warning: \*.shop.test also covers this host, in 1 certificate;.*Revoked certificate `+s.serial("both"))
+	s.ok("certificate revoke *.shop.test -y", `^\*.shop.test has 1 certificate:.*Revoked certificate `+s.serial("wildcard"))
+	s.ok("certificate revoke web.shop.test -y", "^All certificates of web.shop.test are already revoked")
 }
 
 func testCostOfRevokingAHost(t *testing.T, s session) {

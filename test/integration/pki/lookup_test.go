@@ -34,6 +34,7 @@ func TestLookups(t *testing.T) {
 	for selector, want := range map[string][]string{
 		"dnsName=web.EXAMPLE.test":        append(slices.Clone(web), certs.Serial(external)),
 		"dnsName=www.web.example.test":    {other},
+		"dnsName=www.web.example.test.":   {other},
 		"dnsName=example.test":            nil,
 		"commonName=web.example.test":     web,
 		"commonName=WEB.example.test":     nil,
@@ -61,6 +62,8 @@ func TestLookups(t *testing.T) {
 	for _, options := range []metav1.ListOptions{
 		{FieldSelector: "dnsName!=a"},
 		{FieldSelector: "commonName="},
+		{FieldSelector: "dnsName=."},
+		{FieldSelector: "dnsName=bücher.test"},
 		{FieldSelector: "spec.requester=a,dnsName=a"},
 		{FieldSelector: "dnsName=a", LabelSelector: "a=b"},
 		{FieldSelector: "dnsName=a", ResourceVersion: "1", ResourceVersionMatch: metav1.ResourceVersionMatchExact},
