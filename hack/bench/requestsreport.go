@@ -53,7 +53,7 @@ func (r requestsResult) rows() [][]string {
 		header = append(header, "In kube-apiserver (ms)", "In the replicas (ms)", "Latency, "+r.names[0]+" (ms)", "Latency, "+r.names[1]+" (ms)")
 	}
 	if r.mode == projectedMode {
-		header = append(header, "Requests that it takes")
+		header = append(header, "Requests in all servers")
 	}
 	header = append(header, "Target")
 	rows := [][]string{header, nil}
