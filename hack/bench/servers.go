@@ -94,7 +94,7 @@ func startPinnace(ctx context.Context, program, dir string, args ...string) (*se
 	if err != nil {
 		return nil, err
 	}
-	// The server writes the kubeconfig when it is ready, so remove any left from an earlier run.
+	// A kubeconfig that is left from an earlier run has another port.
 	kubeconfig, log := filepath.Join(dir, "admin.kubeconfig"), filepath.Join(dir, "pinnace.log")
 	if err := os.RemoveAll(kubeconfig); err != nil {
 		return nil, errors.Join(err, port.Close())
@@ -104,13 +104,10 @@ func startPinnace(ctx context.Context, program, dir string, args ...string) (*se
 	if err != nil {
 		return nil, err
 	}
-	if err := awaitFile(ctx, kubeconfig, ended); err != nil {
+	admin, err := awaitReady(ctx, kubeconfig, ended)
+	if err != nil {
 		text, _ := os.ReadFile(log)
 		return nil, errors.Join(fmt.Errorf("starting %s: %w: %s", program, err, text), s.close(ctx))
-	}
-	admin, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
-	if err != nil {
-		return nil, errors.Join(err, s.close(ctx))
 	}
 	s.user = func(name string, groups ...string) (*rest.Config, error) {
 		ca, err := servercerts.LoadCA(filepath.Join(dir, "pki"))
@@ -166,6 +163,25 @@ func untilClosed(ctx context.Context, ended <-chan struct{}) (context.Context, c
 }
 
 var errExited = errors.New("the process exited")
+
+// awaitReady returns the administrator's configuration once a standalone server is ready. The server writes the file before that.
+func awaitReady(ctx context.Context, kubeconfig string, ended <-chan struct{}) (*rest.Config, error) {
+	if err := awaitFile(ctx, kubeconfig, ended); err != nil {
+		return nil, err
+	}
+	admin, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	if err != nil {
+		return nil, err
+	}
+	c, err := newClient(admin)
+	if err != nil {
+		return nil, err
+	}
+	defer c.close()
+	running, cancel := untilClosed(ctx, ended)
+	defer cancel()
+	return admin, c.await(running, "/readyz")
+}
 
 func awaitFile(ctx context.Context, path string, ended <-chan struct{}) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
