@@ -49,9 +49,10 @@ func testBootstrapToken(t *testing.T, s session) {
 
 func testBootstrapSecret(t *testing.T, s session) {
 	admin := s.restConfig()
+	// Without the finalizer, the cleaner could delete the expired token before it is listed.
 	apply := func(expiration string) {
 		request := ts.Apply(systemSecrets+"/bootstrap-token-manual", "test", `{"apiVersion": "v1", "kind": "Secret", "type": "bootstrap.kubernetes.io/token",
-			"metadata": {"name": "bootstrap-token-manual"},
+			"metadata": {"name": "bootstrap-token-manual", "finalizers": ["example.com/keep"]},
 			"stringData": {"token-id": "manual", "token-secret": "0123456789abcdef", "usage-bootstrap-authentication": "true", "expiration": "`+expiration+`"}}`)
 		request.Config = admin
 		ts.MustSend(t, request, http.StatusOK, http.StatusCreated)
