@@ -223,7 +223,7 @@ func TestDataDirOfAnotherUser(t *testing.T) {
 		copied := filepath.Join(publicDir(t), "etcd.test")
 		binary, err := os.ReadFile(os.Args[0])
 		require.NoError(t, err)
-		require.NoError(t, os.WriteFile(copied, binary, 0o700))
+		require.WriteProgram(t, copied, binary)
 		require.NoError(t, os.Chmod(copied, 0o755))
 		c.Path, c.Dir = copied, "/"
 	}

@@ -102,7 +102,7 @@ func TestProgramThatIgnoresSIGTERMIsKilled(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "ignores-sigterm")
 	// The script ignores SIGTERM. Its ready message names a kubeconfig that does not exist, so Start fails and must kill it.
 	script := "#!/bin/sh\ntrap '' TERM\nprintf '\\n  address  https://127.0.0.1:1\\n  kubeconfig  /nonexistent\\n'\nwhile :; do sleep 1; done\n"
-	require.NoError(t, os.WriteFile(program, []byte(script), 0o700))
+	require.WriteProgram(t, program, []byte(script))
 	e := &Environment{Program: program, StartTimeout: testTimeout, StopTimeout: time.Second}
 	_, err := e.Start(t.Context())
 	for _, part := range []string{"loading the admin kubeconfig", "ignores-sigterm standalone: signal: killed\naddress  https"} {

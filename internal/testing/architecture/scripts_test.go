@@ -109,7 +109,7 @@ func TestImagePlatformAndContext(t *testing.T) {
 			esac`,
 		"docker": `for context; do :; done; echo "built $(cat "$context/pinnace" 2>/dev/null) in $context"`,
 	} {
-		require.NoError(t, os.WriteFile(filepath.Join(programs, name), []byte("#!/bin/sh\n"+body+"\n"), 0o700))
+		require.WriteProgram(t, filepath.Join(programs, name), []byte("#!/bin/sh\n"+body+"\n"))
 	}
 	for platform, want := range map[string]string{
 		"linux/x86_64":   "built amd64 in " + root + "/bin/",

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 )
 
@@ -54,4 +55,13 @@ func installed(t testing.TB, names ...string) {
 	if len(missing) > 0 {
 		t.Skipf("not installed: %s", strings.Join(missing, ", "))
 	}
+}
+
+// WriteProgram writes an executable file. It blocks forks meanwhile, because running the file fails with ETXTBSY if another
+// test's child process has inherited it.
+func WriteProgram(t testing.TB, path string, content []byte) {
+	t.Helper()
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	NoError(t, os.WriteFile(path, content, 0o700))
 }

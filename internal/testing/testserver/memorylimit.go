@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -33,11 +32,7 @@ func LimitedBinary(t *testing.T, limitMiB int) string {
 	}
 	script := filepath.Join(t.TempDir(), "pinnace")
 	content := fmt.Appendf(nil, "#!/bin/sh -e\nunset GOGC\n%s\necho $$ >%q\nexec %q \"$@\"\n", setup, script+".pid", Binary(t))
-	// Block forks during the write. If another test's child process inherited the open file, exec would fail with ETXTBSY.
-	syscall.ForkLock.RLock()
-	err := os.WriteFile(script, content, 0o700)
-	syscall.ForkLock.RUnlock()
-	require.NoError(t, err)
+	require.WriteProgram(t, script, content)
 	peak := make(chan int, 1)
 	go func() {
 		var peakKiB int

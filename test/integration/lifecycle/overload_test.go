@@ -76,11 +76,7 @@ func startAfter(t *testing.T, setup string, args ...string) *ts.Process {
 	t.Helper()
 	script := filepath.Join(t.TempDir(), "pinnace")
 	content := fmt.Appendf(nil, "#!/bin/sh -e\n%s\nexec %q \"$@\"\n", setup, ts.Binary(t))
-	// Block forks while writing. If a parallel test's child process inherited the open file, running it would fail with ETXTBSY.
-	syscall.ForkLock.RLock()
-	err := os.WriteFile(script, content, 0o700)
-	syscall.ForkLock.RUnlock()
-	require.NoError(t, err)
+	require.WriteProgram(t, script, content)
 	return ts.StartBinary(t, script, t.TempDir(), args...)
 }
 

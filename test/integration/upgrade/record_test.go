@@ -70,7 +70,7 @@ func asInProduction(t *testing.T, program string) string {
 	t.Helper()
 	wrapper := filepath.Join(t.TempDir(), "pinnace")
 	script := fmt.Sprintf("#!/bin/sh\nunset %s\nexec %s \"$@\"\n", testsettings.SubprocessEnv, printable.ShellWord(program))
-	require.NoError(t, os.WriteFile(wrapper, []byte(script), 0o700))
+	require.WriteProgram(t, wrapper, []byte(script))
 	return wrapper
 }
 
