@@ -10,6 +10,7 @@ import (
 	"time"
 	"unique"
 	"unsafe"
+	"weak"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -86,7 +87,7 @@ type identity struct {
 	// These counts tell an object apart from copies that omit its annotations or managedFields, such as the audit log's copies.
 	annotations, managedFields int32
 	// Only the response for a single object has these. See objectKey.
-	firstManager *metav1.ManagedFieldsEntry
+	firstManager weak.Pointer[metav1.ManagedFieldsEntry]
 	servedAs     unique.Handle[schema.GroupVersionKind]
 }
 

@@ -8,6 +8,7 @@ import (
 	"hash/maphash"
 	"io"
 	"unique"
+	"weak"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -63,7 +64,9 @@ func (c *cache) objectKey(object runtime.Object) (key, bool) {
 	if err != nil {
 		return key{}, false
 	}
-	k.firstManager, k.servedAs = &accessor.GetManagedFields()[0], unique.Make(object.GetObjectKind().GroupVersionKind())
+	// An ordinary pointer would keep the array in memory after the object has changed.
+	k.firstManager = weak.Make(&accessor.GetManagedFields()[0])
+	k.servedAs = unique.Make(object.GetObjectKind().GroupVersionKind())
 	return k, true
 }
 

@@ -5,7 +5,9 @@ package listcache
 
 import (
 	"bytes"
+	"runtime"
 	"testing"
+	"weak"
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
@@ -82,5 +84,22 @@ func TestObjectsAndListsHaveSeparateEntries(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("responses (-want +got):\n%s", diff)
 		}
+	}
+}
+
+func TestAnEntryDoesNotKeepItsObjectInMemory(t *testing.T) {
+	ours, stored := objectCodecs(t), daemonSetList("a").Items[0]
+	stored.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}
+	managers := weak.Make(&stored.ManagedFields[0])
+	for range 2 {
+		encode(t, ours, cachedSerializer, new(stored))
+	}
+	stored.ManagedFields = nil
+	runtime.GC()
+	if managers.Value() != nil {
+		t.Error("the cache keeps the object's managedFields, which its size does not count")
+	}
+	if got, want := ours.entries(), len(ours.caches); got != want {
+		t.Errorf("the cache has %d entries, want %d", got, want)
 	}
 }
