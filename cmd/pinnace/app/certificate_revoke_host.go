@@ -41,9 +41,7 @@ func (f *revokeFlags) revokeHost(
 		return err
 	}
 	warnAboutTokens(ctx, c, pki, name)
-	if err := warnAboutWildcard(ctx, c, pki, name); err != nil {
-		return err
-	}
+	warnAboutWildcard(ctx, c, pki, name)
 	if reason == pkiv1alpha1.ReasonSuperseded {
 		c.report("Warning: this reason ends no series of renewals, so an expired certificate can still use a grace period")
 	}
@@ -91,20 +89,26 @@ func (f *revokeFlags) revokeHost(
 }
 
 // warnAboutWildcard counts the certificates that are also valid for the host. They stay, because other hosts use them.
-func warnAboutWildcard(ctx context.Context, c *clientCommand, pki pkiclient.Interface, name string) error {
+func warnAboutWildcard(ctx context.Context, c *clientCommand, pki pkiclient.Interface, name string) {
 	label, parent, found := strings.Cut(name, ".")
 	if !found || label == "*" {
-		return nil
+		return
 	}
-	wildcard := "*." + parent
+	wildcard, count := "*."+parent, 0
 	defer announceScan(c)()
-	records, _, err := caclient.RecordsOfHost(ctx, pki, wildcard, pkiv1alpha1.ReasonSuperseded) // only the valid ones
-	records = slices.DeleteFunc(records, func(r *pkiv1alpha1.IssuedCertificate) bool { return caclient.HasHost(r.Spec.SubjectAltNames, name) })
-	if len(records) > 0 {
+	filter := caclient.Filter{DNSName: wildcard, State: pkiv1alpha1.StateValid}
+	err := caclient.EachRecord(ctx, pki, filter, time.Now(), func(record *pkiv1alpha1.IssuedCertificate) error {
+		if !caclient.HasHost(record.Spec.SubjectAltNames, name) {
+			count++
+		}
+		return nil
+	})
+	if err != nil {
+		c.report("Warning: cannot check whether %s also covers this host: %v", wildcard, err)
+	} else if count > 0 {
 		c.report("Warning: %s also covers this host, in %s; to revoke that too, run: %s certificate revoke %s",
-			wildcard, counted(len(records), "certificate"), c.Root().Name(), printable.ShellWord(wildcard))
+			wildcard, counted(count, "certificate"), c.Root().Name(), printable.ShellWord(wildcard))
 	}
-	return err
 }
 
 func warnAboutTokens(ctx context.Context, c *clientCommand, pki pkiclient.Interface, name string) {

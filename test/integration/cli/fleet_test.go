@@ -90,6 +90,15 @@ func testRevokeHost(_ *testing.T, s session) {
 	s.ok("certificate revoke web.shop.test -y", `Warning: \*.shop.test also covers this host, in 1 certificate;.*Revoked certificate `+s.serial("both"))
 	s.ok("certificate revoke *.shop.test -y", `^\*.shop.test has 1 certificate:.*Revoked certificate `+s.serial("wildcard"))
 	s.ok("certificate revoke web.shop.test -y", "^All certificates of web.shop.test are already revoked")
+
+	s.ok("certificate request @urgent --approve --dns=urgent.shop.test", "Issued")
+	s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if strings.Contains(r.URL.Query().Get("fieldSelector"), "*") {
+			http.Error(w, "timeout", http.StatusGatewayTimeout)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}).ok("certificate revoke urgent.shop.test -y", `Warning: cannot check whether \*.shop.test .*Revoked certificate `+s.serial("urgent"))
 }
 
 func testCostOfRevokingAHost(t *testing.T, s session) {
