@@ -5,7 +5,8 @@ package projection
 
 import (
 	"runtime"
-	"sync/atomic"
+	"sync"
+	"weak"
 
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,8 +19,15 @@ const maxHeldBytes = 16 << 20
 // admits a source does not account for its copy.
 type heldCopies struct {
 	limit int
-	// bytes is the size of the copies that the garbage collector has not freed.
-	bytes atomic.Int64
+
+	mu sync.Mutex
+	// sizes has the copies that the garbage collector has not freed, and bytes is their sum.
+	sizes map[weak.Pointer[appsv1.DaemonSet]]int
+	bytes int
+}
+
+func newHeldCopies(limit int) *heldCopies {
+	return &heldCopies{limit: limit, sizes: map[weak.Pointer[appsv1.DaemonSet]]int{}}
 }
 
 // reduce is the informers' transform. Of anything but a copy that fits, it leaves only what decides whether to sync.
@@ -42,14 +50,26 @@ func (h *heldCopies) reduce(obj any) (any, error) {
 	return obj, nil
 }
 
+// hold counts a copy only once, because an informer transforms its initial objects twice.
 func (h *heldCopies) hold(native *appsv1.DaemonSet) bool {
-	size := int64(native.Size())
-	if h.bytes.Add(size) > int64(h.limit) {
-		h.release(size)
+	key, size := weak.Make(native), native.Size()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if _, held := h.sizes[key]; held {
+		return true
+	}
+	if h.bytes+size > h.limit {
 		return false
 	}
-	runtime.AddCleanup(native, h.release, size)
+	h.sizes[key] = size
+	h.bytes += size
+	runtime.AddCleanup(native, h.release, key)
 	return true
 }
 
-func (h *heldCopies) release(size int64) { h.bytes.Add(-size) }
+func (h *heldCopies) release(key weak.Pointer[appsv1.DaemonSet]) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.bytes -= h.sizes[key]
+	delete(h.sizes, key)
+}

@@ -22,7 +22,7 @@ func TestHeldCopiesHaveALimit(t *testing.T) {
 		return &appsv1.DaemonSet{Namespace: "ns", Name: "agent", ResourceVersion: "7", Labels: labels,
 			Annotations: map[string]string{revisionAnnotation: "a", "note": strings.Repeat("x", 1000)}}
 	}
-	held := &heldCopies{limit: newCopy().Size()}
+	held := newHeldCopies(newCopy().Size())
 	watch := func() *appsv1.DaemonSet {
 		kept, err := held.reduce(newCopy())
 		require.NoError(t, err)
@@ -33,6 +33,12 @@ func TestHeldCopiesHaveALimit(t *testing.T) {
 	want := []*appsv1.DaemonSet{newCopy(), {Namespace: "ns", Name: "agent", ResourceVersion: "7", Labels: labels}}
 	if diff := cmp.Diff(want, []*appsv1.DaemonSet{first, second}); diff != "" {
 		t.Errorf("copies (-want +got):\n%s", diff)
+	}
+	// An informer transforms its initial objects twice.
+	again, err := held.reduce(first)
+	require.NoError(t, err)
+	if diff := cmp.Diff(newCopy(), again); diff != "" {
+		t.Errorf("the held copy, transformed again (-want +got):\n%s", diff)
 	}
 	source, r := &appsv1.DaemonSet{UID: "uid"}, record{Applied: "a"}
 	if !r.owns(source, first) || r.owns(source, second) {

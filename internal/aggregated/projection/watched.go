@@ -35,7 +35,7 @@ type watched struct {
 func (c *controller) watchObjects() {
 	sources := metadatainformer.NewFilteredMetadataInformer(c.sources.metadata, c.sources.resource, metav1.NamespaceAll, resyncPeriod, nil, nil).Informer()
 	c.watched = watched{
-		sources: sources.GetStore(), natives: map[string]cache.SharedIndexInformer{}, held: &heldCopies{limit: memory.CacheSize(maxHeldBytes)},
+		sources: sources.GetStore(), natives: map[string]cache.SharedIndexInformer{}, held: newHeldCopies(memory.CacheSize(maxHeldBytes)),
 	}
 	c.watch(sources, c.sourceChanged)
 	for _, namespace := range c.namespaces.toWatch() {
