@@ -127,7 +127,8 @@ func (insp *inspection) missingSources(ctx context.Context, suspects []appsv1.Da
 		Status:  Warning,
 		Message: fmt.Sprintf("%d native DaemonSets run without their sources (SourceMissing): %s", len(names), summarizeNames(names)),
 		Remedy:  "apply the sources again and adopt the DaemonSets, or detach and delete them. To list them, run",
-		Command: "kubectl get events --all-namespaces --field-selector=reason=SourceMissing",
+		Command: "pinnace doctor --output=json",
+		Objects: names,
 	}}, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,8 +48,10 @@ func TestMissingSourcesAreSummarized(t *testing.T) {
 		500: "warning 500 native DaemonSets run without their sources (SourceMissing): agents/agent-000, agents/agent-001, agents/agent-002 and 497 more",
 	} {
 		var copies []runtime.Object
+		var names []string
 		for i := range count {
 			name := fmt.Sprintf("agent-%03d", i)
+			names = append(names, "agents/"+name)
 			copies = append(copies, &appsv1.DaemonSet{
 				Namespace: "agents", Name: name, UID: types.UID(name), Labels: map[string]string{daemonsetcopy.SourceUIDLabel: name},
 				Annotations:   map[string]string{daemonsetcopy.SourceAnnotation: "daemonsets.apps.pinnace.dev/" + name},
@@ -67,6 +70,13 @@ func TestMissingSourcesAreSummarized(t *testing.T) {
 		got := findingsOf(cluster.report(t), "daemonsets")
 		if !strings.HasPrefix(got, want) || strings.Count(got, "(SourceMissing)") != 1 || requests.Load() != 2 {
 			t.Errorf("%d copies: got %.300q after %d requests, want only %q after 2", count, got, requests.Load(), want)
+		}
+		var listed []string
+		for _, finding := range cluster.examine(t).Findings {
+			listed = append(listed, finding.Objects...)
+		}
+		if diff := cmp.Diff(names, listed); count > 1 && diff != "" {
+			t.Errorf("the copies of the summary (-want +got):\n%s", diff)
 		}
 	}
 }

@@ -39,6 +39,8 @@ type Finding struct {
 	// Remedy says how to fix the problem. Command, if set, is a shell command that fixes it or helps to investigate.
 	Remedy  string `json:"remedy,omitempty"`
 	Command string `json:"command,omitempty"`
+	// Objects has the full list for a summary of missing sources, as namespace/name.
+	Objects []string `json:"objects,omitempty"`
 }
 
 // Report holds the findings of all checks.

@@ -65,6 +65,13 @@ func (fc *fakeCluster) Get(_ context.Context, path string) (*doctor.Response, er
 
 func (fc *fakeCluster) report(t *testing.T) string {
 	t.Helper()
+	var out strings.Builder
+	fc.examine(t).Print(&out, 0)
+	return out.String()
+}
+
+func (fc *fakeCluster) examine(t *testing.T) doctor.Report {
+	t.Helper()
 	client := fake.NewClientset(fc.objects...)
 	client.PrependReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		if fc.refuse == nil {
@@ -81,9 +88,7 @@ func (fc *fakeCluster) report(t *testing.T) string {
 	})
 	config := doctor.Config{Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: waitTimeout}
 	config.Server, config.FindService = fc.server, fc.findService
-	var out strings.Builder
-	doctor.Examine(t.Context(), doctor.Clients{Kube: client, Paths: fc}, config).Print(&out, 0)
-	return out.String()
+	return doctor.Examine(t.Context(), doctor.Clients{Kube: client, Paths: fc}, config)
 }
 
 func newFakeCluster(apiServices []any, paths map[string]any, objects ...runtime.Object) *fakeCluster {

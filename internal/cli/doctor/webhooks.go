@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
@@ -49,7 +50,9 @@ func authorWebhooks(ctx context.Context, insp *inspection) ([]Finding, error) {
 	var out []Finding
 	for _, namespace := range slices.Sorted(maps.Keys(probes)) {
 		for _, finding := range insp.probeWebhooks(ctx, resource, namespace, probes[namespace]) {
-			out = appendNew(out, finding)
+			if !slices.ContainsFunc(out, func(earlier Finding) bool { return reflect.DeepEqual(earlier, finding) }) {
+				out = append(out, finding)
+			}
 		}
 	}
 	if len(out) == 0 {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 	applymetav1 "k8s.io/client-go/applyconfigurations/meta/v1"
 	"k8s.io/client-go/discovery"
@@ -78,7 +79,7 @@ func TestOlderHost(t *testing.T) {
 			Service: types.NamespacedName{Namespace: "pinnace-system", Name: "pinnace"}, ServingSecret: "pinnace-serving", Timeout: require.Timeout,
 		})
 		ready := doctor.Finding{Check: "readiness", Status: doctor.OK, Message: "Pinnace is ready"}
-		if report.Problems > 0 || !slices.Contains(report.Findings, ready) {
+		if report.Problems > 0 || !slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool { return cmp.Equal(f, ready) }) {
 			t.Errorf("got %+v, want no problems and %+v", report.Findings, ready)
 		}
 	})
