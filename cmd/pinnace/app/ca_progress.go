@@ -23,11 +23,17 @@ func announceScan(c *clientCommand) (done func() bool) {
 	return time.AfterFunc(2*time.Second, func() { c.report("Waiting for the server to list the certificate records") }).Stop
 }
 
+// optionalScan limits a scan of the records whose result the command can do without.
+func optionalScan(ctx context.Context) (context.Context, context.CancelFunc) {
+	const timeout = 20 * time.Second
+	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("it took more than %s", timeout))
+}
+
 // showProgress prints how many machines have moved, if it can count them in time. It reports whether any has not.
 func showProgress(ctx context.Context, c *clientCommand, authorities *caclient.Authorities,
 	authority *pkiv1alpha1.CertificateAuthority,
 ) bool {
-	ctx, cancel := context.WithTimeoutCause(ctx, forcedCheckTimeout, fmt.Errorf("it took more than %s", forcedCheckTimeout))
+	ctx, cancel := optionalScan(ctx)
 	defer cancel()
 	defer announceScan(c)()
 	progress, err := authorities.Progress(ctx, authority)

@@ -84,8 +84,7 @@ func checkCutOff(ctx context.Context, c *clientCommand, authorities *caclient.Au
 ) error {
 	if force { // reading a million records takes minutes
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, forcedCheckTimeout,
-			fmt.Errorf("it took more than %s", forcedCheckTimeout))
+		ctx, cancel = optionalScan(ctx)
 		defer cancel()
 	}
 	cutOff, err := authorities.CutOff(ctx, plan)

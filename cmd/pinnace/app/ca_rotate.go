@@ -16,10 +16,7 @@ import (
 	pkiv1alpha1 "github.com/pinnace-io/pinnace/pkg/apis/pki/v1alpha1"
 )
 
-const (
-	authorityTimeout   = 2 * time.Minute
-	forcedCheckTimeout = 20 * time.Second
-)
+const authorityTimeout = 2 * time.Minute
 
 func newCARotate(o Options) *cobra.Command {
 	var publishFor time.Duration

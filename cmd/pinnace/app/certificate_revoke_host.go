@@ -95,6 +95,8 @@ func warnAboutWildcard(ctx context.Context, c *clientCommand, pki pkiclient.Inte
 		return
 	}
 	wildcard, count := "*."+parent, 0
+	ctx, cancel := optionalScan(ctx)
+	defer cancel()
 	defer announceScan(c)()
 	filter := caclient.Filter{DNSName: wildcard, State: pkiv1alpha1.StateValid}
 	err := caclient.EachRecord(ctx, pki, filter, time.Now(), func(record *pkiv1alpha1.IssuedCertificate) error {
