@@ -32,7 +32,7 @@ func buildImages(sh *shell) {
 	// Unset the caller's IMAGE variable, because the manifests refer to the image pinnace:dev.
 	sh.run(`cd "$ROOT"; unset IMAGE MAKEFLAGS; ` + sh.docs(mtlsPage, "Build the images", 1))
 	sh.run(`cd "$ROOT"; unset MAKEFLAGS; make issuer-image`)
-	// The release's own script knows its main package. Its dependencies are not compiled again.
+	// The release's own script knows its main package.
 	sh.run(`tree=$(mktemp -d); trap 'rm -rf "$tree"' EXIT; cd "$ROOT"
 		git archive ` + previousRelease(sh) + ` | tar -xf - -C "$tree"
 		"$tree/hack/image.sh" pinnace:previous -ldflags='-s -w'`)
