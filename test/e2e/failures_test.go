@@ -19,7 +19,7 @@ func failureSteps() []step {
 		{"new-namespace", enableNamespace},
 		{"drain", func(sh *shell) { forEachWorker(sh, drainWorker) }},
 		{"kill", func(sh *shell) { forEachWorker(sh, killWorker) }},
-		{"failed-upgrade", func(sh *shell) { rollBackFailedUpgrades(sh, "pinnace-system", wantWorking) }},
+		{"failed-upgrade", rollBackAggregated(wantWorking)},
 		{"lost-node", replaceLostNode},
 	}
 }
@@ -105,14 +105,24 @@ func replaceLostNode(sh *shell) {
 	sh.Log(sh.retry(`pinnace doctor | grep "holds etcd's quorum"`))
 }
 
+func rollBackAggregated(check func(*shell)) func(*shell) {
+	return func(sh *shell) {
+		rollBackFailedUpgrades(sh, "pinnace-system", `helm rollback pinnace -n pinnace-system --wait`, check)
+	}
+}
+
+func rollBackStandalone(sh *shell) {
+	rollBackFailedUpgrades(sh, "pinnace-standalone", sh.docs(helmPage, "Standalone", 2), signStandalone)
+}
+
 // rollBackFailedUpgrades checks that "helm rollback" alone brings back every pod.
-func rollBackFailedUpgrades(sh *shell, namespace string, check func(*shell)) {
+func rollBackFailedUpgrades(sh *shell, namespace, rollBack string, check func(*shell)) {
 	release := ` pinnace -n ` + namespace + ` `
 	waiting := `kubectl get pods -o 'jsonpath={..state.waiting.reason} {..containerStatuses[*].state.terminated.reason}' -n ` + namespace
 	for _, values := range []string{wrongImage, wrongFlag, wrongSigners} {
 		sh.run(`helm upgrade` + release + chartPath + ` --reset-then-reuse-values ` + values)
 		sh.retry(waiting + ` | grep -E 'Err|BackOff'`)
-		sh.run(`helm rollback` + release + `--wait`)
+		sh.run(rollBack)
 		sh.eventually(waiting, "")
 		check(sh)
 	}
