@@ -11,7 +11,8 @@ kind() {
     # --retain keeps the logs of a cluster that fails to start.
     set -- "$@" --retain --image="${KIND_NODE_IMAGE:-}"
   fi
-  command kind "$@" --name="$CLUSTER"
+  # set -e overlooks a failure before &&, and without a cluster the next kubectl would fall back to localhost:8080.
+  command kind "$@" --name="$CLUSTER" || exit
 }
 
 # standalone is kubectl for the standalone server.
