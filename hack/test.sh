@@ -105,9 +105,8 @@ test_bench() {
 }
 
 test_race() {
-  # The skipped test's server is a separate process, so the detector would only slow its etcd until the test times out.
   # shellcheck disable=SC2046 # import paths have no spaces
-  go_test race -race -skip='^TestMoveOfALargeDatabase$' $(race_packages) "$@"
+  go_test race -race $(race_packages) "$@"
 }
 
 # test_gate runs all tests that do not call require.FullRun, except in the packages that the quick run has covered.
