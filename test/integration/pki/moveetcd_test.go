@@ -4,6 +4,7 @@
 package pki
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -27,6 +28,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/pinnace-io/pinnace/internal/testing/kube"
 	"github.com/pinnace-io/pinnace/internal/testing/require"
 	ts "github.com/pinnace-io/pinnace/internal/testing/testserver"
 )
@@ -297,7 +299,14 @@ func TestInterruptedMove(t *testing.T) {
 func TestMoveOfALargeDatabase(t *testing.T) {
 	t.Parallel()
 	require.FullRun(t)
-	s, etcd := startRestorableServer(t, encryptionFlag(t, "secrets")), ts.StartEtcd(t)
+	if _, missing := kube.Assets(); missing != nil {
+		t.Skip(missing)
+	}
+	// In this process, the race detector would slow etcd to a few hundred writes a second.
+	cluster := &kube.Cluster{EtcdOnly: true, Durable: true}
+	require.NoError(t, cluster.Start(t.Context()))
+	t.Cleanup(func() { _ = cluster.Stop(context.WithoutCancel(t.Context())) })
+	s, etcd := startRestorableServer(t, encryptionFlag(t, "secrets")), cluster.Etcd()
 	s.createSecrets(t, 100_000, 500)
 	wantSameSecrets := s.rememberSecrets(t)
 	require.NoError(t, s.process.Stop(t, syscall.SIGTERM))
