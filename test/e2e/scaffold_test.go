@@ -68,7 +68,7 @@ func compileInDocker(sh *shell) {
 	const program = `echo 'package main; func main() { println("compiled") }'`
 	sh.run(`tree=$(mktemp -d); trap 'rm -rf "$tree"' EXIT; cp ` + scaffoldDir + `/Dockerfile "$tree/scaffold.Dockerfile"; cd "$tree"
 		cp -R "$ROOT"/{Dockerfile,LICENSE,Makefile,go.mod,go.sum,hack} .
-		mkdir -p cmd/pinnace; ` + program + ` | tee main.go cmd/pinnace/main.go
+		mkdir -p cmd/pinnace-image; ` + program + ` | tee main.go cmd/pinnace-image/main.go
 		make image IMAGE=pinnace:stand-in GO_IMAGE=golang:1.27
 		go mod edit -module=example.com/scaffold
 		docker build --file=scaffold.Dockerfile --tag=scaffold:stand-in .`)
