@@ -17,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/pinnace-io/pinnace/internal/builtingroups"
+	"github.com/pinnace-io/pinnace/internal/cli/doctor"
 	"github.com/pinnace-io/pinnace/internal/kube/daemonsetcopy"
 )
 
@@ -77,6 +79,10 @@ func TestMissingSourcesAreSummarized(t *testing.T) {
 		}
 		if diff := cmp.Diff(names, listed); count > 1 && diff != "" {
 			t.Errorf("the copies of the summary (-want +got):\n%s", diff)
+		}
+		cluster.server = &doctor.Server{Name: "fleet", Groups: builtingroups.Standalone()}
+		if report := cluster.report(t); count > 1 && !strings.Contains(report, "fleet doctor --output=json") {
+			t.Errorf("the report of a custom server does not name its program:\n%s", report)
 		}
 	}
 }

@@ -39,6 +39,9 @@ func (s *Server) rename(f *Finding) {
 	if strings.Contains(f.Remedy+f.Command, " artifacts/") {
 		f.Remedy, f.Command = "add what is missing to the manifests of "+s.Name+", and apply them", ""
 	}
+	if arguments, found := strings.CutPrefix(f.Command, "pinnace "); found {
+		f.Command = s.Name + " " + arguments
+	}
 	names := strings.NewReplacer("Pinnace", s.Name, "rolebinding pinnace:", "rolebinding "+s.Name+":")
 	f.Message, f.Remedy, f.Command = names.Replace(f.Message), names.Replace(f.Remedy), names.Replace(f.Command)
 }
