@@ -105,11 +105,15 @@ func warnAboutWildcard(ctx context.Context, c *clientCommand, pki pkiclient.Inte
 		}
 		return nil
 	})
-	if err != nil {
-		c.report("Warning: cannot check whether %s also covers this host: %v", wildcard, err)
-	} else if count > 0 {
+	if count > 0 {
+		certificates := counted(count, "certificate")
+		if err != nil {
+			certificates = "at least " + certificates
+		}
 		c.report("Warning: %s also covers this host, in %s; to revoke that too, run: %s certificate revoke %s",
-			wildcard, counted(count, "certificate"), c.Root().Name(), printable.ShellWord(wildcard))
+			wildcard, certificates, c.Root().Name(), printable.ShellWord(wildcard))
+	} else if err != nil {
+		c.report("Warning: cannot check whether %s also covers this host: %v", wildcard, err)
 	}
 }
 

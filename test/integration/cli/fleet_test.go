@@ -92,13 +92,29 @@ func testRevokeHost(_ *testing.T, s session) {
 	s.ok("certificate revoke web.shop.test -y", "^All certificates of web.shop.test are already revoked")
 
 	s.ok("certificate request @urgent --approve --dns=urgent.shop.test", "Issued")
-	s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
-		if strings.Contains(r.URL.Query().Get("fieldSelector"), "*") {
-			http.Error(w, "timeout", http.StatusGatewayTimeout)
-			return
+	s.failingWildcardLookup(0).ok("certificate revoke urgent.shop.test -y",
+		`Warning: cannot check whether \*.shop.test .*Revoked certificate `+s.serial("urgent"))
+	s.ok("certificate request @first-page --approve --dns=*.paged.test", "Issued")
+	s.ok("certificate request @second-page --approve --dns=*.paged.test", "Issued")
+	s.ok("certificate request @paged --approve --dns=web.paged.test", "Issued")
+	s.failingWildcardLookup(1).ok("certificate revoke web.paged.test -y",
+		`Warning: \*.paged.test also covers this host, in at least 1 certificate;.*Revoked certificate `+s.serial("paged"))
+}
+
+// failingWildcardLookup returns a session in which the lookup of a wildcard fails after that many records.
+func (s session) failingWildcardLookup(records int32) session {
+	var served atomic.Int32
+	return s.through(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if query := r.URL.Query(); strings.Contains(query.Get("fieldSelector"), "*") {
+			if served.Add(1) > records {
+				http.Error(w, "timeout", http.StatusGatewayTimeout)
+				return
+			}
+			query.Set("limit", "1")
+			r.URL.RawQuery = query.Encode()
 		}
 		forward.ServeHTTP(w, r)
-	}).ok("certificate revoke urgent.shop.test -y", `Warning: cannot check whether \*.shop.test .*Revoked certificate `+s.serial("urgent"))
+	})
 }
 
 func testCostOfRevokingAHost(t *testing.T, s session) {
