@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -188,13 +189,31 @@ func TestLargeTokenFileIsCheap(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "tokens.csv")
 	write(t, path, content.String())
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	require.NoError(t, authn.CheckTokenFile(path))
-	runtime.ReadMemStats(&after)
-	if perLine := (after.TotalAlloc - before.TotalAlloc) / lines; perLine > 3000 {
-		t.Errorf("parsing allocated %d bytes for each line, want at most 3000", perLine)
+	allocated := allocatedBytes(func() { require.NoError(t, authn.CheckTokenFile(path)) })
+	if perLine := allocated / lines; perLine == 0 || perLine > 3000 {
+		t.Errorf("parsing allocated %d bytes for each line, want 1 to 3000", perLine)
 	}
+}
+
+// allocatedBytes leaves out the pooled state of regular expressions, because the race detector drops pooled objects at random.
+func allocatedBytes(run func()) int64 {
+	isPooled := func(pc uintptr) bool { return runtime.FuncForPC(pc).Name() == "regexp.(*Regexp).backtrack" }
+	records := make([]runtime.MemProfileRecord, 1<<16)
+	total := func() (sum int64) {
+		runtime.GC() // this publishes the profile
+		count, _ := runtime.MemProfile(records, true)
+		for _, record := range records[:count] {
+			if !slices.ContainsFunc(record.Stack(), isPooled) {
+				sum += record.AllocBytes
+			}
+		}
+		return sum
+	}
+	defer func(rate int) { runtime.MemProfileRate = rate }(runtime.MemProfileRate)
+	runtime.MemProfileRate = 1
+	before := total()
+	run()
+	return total() - before
 }
 
 func TestUnusableTokenFileEndsAccess(t *testing.T) {
