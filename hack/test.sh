@@ -39,6 +39,8 @@ in_process='^Test(EventsAndGrants|Grants.*|ACMEOnTwoReplicas|Enrollment|DirectIs
 # and beside the other tests they can exceed the servers' fixed timeouts.
 alone='^Test(HostileInput|PatchLongAtomicList|SizeLimits|JSONPatch|DaemonSetSizes|LargeCollection|LargestCRDCanBeAppliedAgain|ProjectionWithinMemoryLimit|SingleFailures|BusyControlPlane)$'
 alone_packages=(./test/integration/{lifecycle,apimachinery,daemonset,aggregated})
+# With the race detector, each of these keeps two CPUs busy. Beside other packages, it would exceed the timeout of go test.
+race_alone_packages=(./test/integration/pki ./internal/envtest/kubekinds)
 
 # go_test runs go test with the arguments after the first, which names its results file.
 go_test() {
@@ -46,8 +48,8 @@ go_test() {
   shift
   [[ $mode == quick ]] && hide=skipped
   # The detector slows a server's startup severalfold. With too many at once, they would miss their deadlines.
-  [[ $name == race ]] && parallel=$cpus
-  [[ $name == alone ]] && jobs=1
+  [[ $name == race* ]] && parallel=$cpus
+  [[ $name == *alone ]] && jobs=1
   # The detector needs cgo, which the Makefile turns off.
   [[ " $* " != *' -race '* ]] || local -x CGO_ENABLED=1
   # Many tests wait for timers, so one package per CPU would leave the CPUs idle. With many more, servers miss the
@@ -76,7 +78,7 @@ concurrent_packages() {
 
 # race_packages adds the suite that runs all PKI components together. The slow packages go first.
 race_packages() {
-  echo ./test/integration/pki ./internal/{envtest/kubekinds,etcd,cli/doctor} ./pkg/{server,envtest}
+  echo "${race_alone_packages[@]}" ./internal/{etcd,cli/doctor} ./pkg/{server,envtest}
   concurrent_packages
 }
 
@@ -106,7 +108,8 @@ test_bench() {
 
 test_race() {
   # shellcheck disable=SC2046 # import paths have no spaces
-  go_test race -race $(race_packages) "$@"
+  go_test race -race $(except $(race_packages) -- "${race_alone_packages[@]}") "$@"
+  go_test race-alone -race "${race_alone_packages[@]}" "$@"
 }
 
 # test_gate runs all tests that do not call require.FullRun, except in the packages that the quick run has covered.
