@@ -93,8 +93,9 @@ func testPodSpecs(c client) {
 func TestTaintedNodeRejectsEveryReplacement(t *testing.T) {
 	t.Parallel()
 	c := start(t, newCluster(1, "--controllers=*,-taint-eviction-controller"))
-	c.must("PATCH", "/api/v1/nodes/node-1", "spec: {taints: [{key: a, effect: NoExecute}]}")
-	c.createPod("probe", container)
+	c.must("PATCH", "/api/v1/nodes/node-1", "{metadata: {labels: {tainted: a}}, spec: {taints: [{key: a, effect: NoExecute}]}}")
+	// The label keeps the probe off the node until the scheduler has seen the taint.
+	c.createPod("probe", container+", nodeSelector: {tainted: a}")
 	c.await("GET", core+"pods/probe", "", "untolerated taint")
 	c.must("POST", apps+"replicasets", replicated("rejected", 1, container+", nodeName: node-1"))
 	require.Until(t, "five rejected pods", func() bool {
